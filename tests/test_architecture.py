@@ -203,7 +203,7 @@ def test_the_core_stays_small() -> None:
 PARTS_OF_CHECKING = (
     "budgets loading engine evidence decision claims time_method tick_features questions offsets suspend_lengths "
     "cutoffs lifted race_limit settled_start knowledge asking timing sizes verdicts dispatch quantitative beyond "
-    "further scopes plan drift timed_cluster zone_checkpoint run_engine isolated_failover cross_check "
+    "further scopes plan drift timed_cluster zone_checkpoint run_engine isolated_failover "
     "adapters settings verify_certificate"
 )
 

@@ -12,7 +12,7 @@ import pytest
 
 from conclave.base.worker import worker_processes
 from conclave.command.main import main
-from conclave.semantics.interpreter import expression_limits
+from conclave.explaining import expression_limits
 
 MODEL = """import os
 from pathlib import Path

@@ -10,10 +10,10 @@ import pytest
 
 from conclave.checking.loading.find_model import find_model
 from conclave.command.main import main
+from conclave.explaining.expressions.shown_values import shown_values
+from conclave.explaining.expressions.user_expressions import parse_expression
 from conclave.language.steps import Step
-from conclave.semantics.interpreter.user_expressions import parse_expression
 from conclave.semantics.traces.replay import replay
-from conclave.semantics.traces.shown_values import shown_values
 
 MODELS = """from conclave import *
 class Walk(Model):

@@ -15,6 +15,7 @@ from conclave.command.reports.live.simulator import StepSimulator
 from conclave.command.reports.standalone.standalone_page import embedded_explorer
 from conclave.engines.counterexamples.confirm import shortest_bad_prefix
 from conclave.explaining.shrinking.simplification import simplify_traces
+from conclave.explaining.time_axis import TimeAxis
 from conclave.explaining.timing.lost_contests import lost_contest
 from conclave.language.data.sizes import with_large_sizes
 from conclave.language.formulas.formula import next_, step
@@ -30,7 +31,6 @@ from conclave.semantics.interpreter.swarm import random_run
 from conclave.semantics.requests.property_selection import select_properties
 from conclave.semantics.results.verdict import Outcome, Run, VerdictBuilder
 from conclave.semantics.traces.replay import ReplayError, replay_in
-from conclave.semantics.traces.time_axis import TimeAxis
 from tests.random_cases import cases
 
 

@@ -31,6 +31,7 @@ from conclave import (
     when,
     with_probability_1,
 )
+from conclave.explaining.time_axis import TimeAxis
 from conclave.explaining.timing.sums import Chains, format_sum
 from conclave.explaining.why.counterfactual import Counterfactual, Intervention
 from conclave.explaining.why.finding_rows import finding_rows
@@ -43,7 +44,6 @@ from conclave.refuting.saved.judging import Undecided, judge
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.requests.property_selection import select_properties
 from conclave.semantics.traces.replay import replay
-from conclave.semantics.traces.time_axis import TimeAxis
 from conclave.semantics.traces.trace import Trace, with_waits
 from tests.witnesses.marks import marks
 

@@ -16,7 +16,6 @@ Start with ``errors.py`` and ``deadline.py``, which are used everywhere.
 * ``coroutine.py`` stands in for a worker if nothing may be forked. ``process_memory.py`` measures what processes use.
 * Files are replaced in one step (``replace_file.py``), and an output replaces only its own kind (``outputs.py``).
 * A result is cached under a digest of everything that it depends on (``cache.py``).
-  ``dataclass_cache.py`` shortens the start of the command with it.
 * ``exact.py`` computes with times without rounding, and ``open_time.py`` with times that have a range of values.
   ``form_text.py`` writes such times as sums.
 * ``text.py`` keeps the parts of a sentence, so that it can be worded for each reader.

@@ -26,7 +26,7 @@ If clocks drift, ``drift/`` takes several copies of the model through steps 2 to
 ``zone_checkpoint.py`` keeps the searches of zones that ``--checkpoint`` saves.
 ``settings/`` finds the safe durations of a model, as a formula or by samples.
 ``isolated_failover.py`` measures the time without a working leader while a node is cut off, paused or partitioned.
-``cross_check.py`` holds engines against each other, and ``verify_certificate.py`` checks a stored proof.
+``verify_certificate.py`` checks a stored proof.
 
 What nobody has asked for has a limit in ``budgets.py``. Give a new search ``max_states``, or run it within
 ``spending`` (``base/work.py``). Either ends it at the same state on every machine, and with any number of threads.

@@ -2,6 +2,7 @@
 
 Start with ``main.py``, which dispatches to one module per subcommand. Each has ``add_to``, which adds its parser, and
 ``run``, which returns the exit status; ``run.py`` is typical. Imports are local to functions, to keep start-up fast.
+``dataclass_cache.py`` shortens it further.
 
 * ``show.py`` and the modules named after it format results for the terminal, and ``as_json.py`` for ``--json``.
 * ``verdict_meanings.py`` has the words of a verdict's line, and ``next_step.py`` the command that ends a result.

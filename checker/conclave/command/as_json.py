@@ -137,8 +137,8 @@ def verdict_as_dict(verdict: Verdict) -> dict[str, Any]:
     }
 
     if verdict.trace is not None:
+        from conclave.explaining.time_axis import TimeAxis
         from conclave.language.timeouts.stretching import fixed_rates
-        from conclave.semantics.traces.time_axis import TimeAxis
 
         if verdict.trace.loop_start is not None:
             data["loop_start"] = verdict.trace.loop_start
@@ -189,8 +189,8 @@ def _shown_as_dict(trace: Trace) -> dict[str, Any]:
     """Convert the values of what ``--show`` names in a model of rules."""
     if not trace.choice.shown or Traits.of(trace.model).holds_objects:
         return {}
-    from conclave.semantics.interpreter.user_expressions import UserExpression
-    from conclave.semantics.traces.shown_values import shown_values
+    from conclave.explaining.expressions.shown_values import shown_values
+    from conclave.explaining.expressions.user_expressions import UserExpression
 
     variables = [UserExpression.of_variable(name) for name in trace.model.variables if name in trace.choice.shown]
     return {

@@ -103,7 +103,7 @@ def _about_property(question: WhyQuestion, name: str, shown: Verdict, others: Se
 
 def _limited_answer(run: WhyAnswerer, question: WhyQuestion, name: str) -> WhyAnswer:
     """Return as much of the answer as the limits allow."""
-    from conclave.semantics.interpreter.expression_limits import OUT_OF_TIME, evaluate_limited
+    from conclave.explaining.expression_limits import OUT_OF_TIME, evaluate_limited
     from conclave.semantics.results.answers import WhyAnswer
 
     answers, ending = evaluate_limited(partial(_growing_answers, run, question, name))

@@ -16,7 +16,7 @@ from conclave.semantics.traces.shown_variables import hidden_names
 from conclave.semantics.traces.variable_choice import USUAL, VariableChoice, names_in_path
 
 if TYPE_CHECKING:
-    from conclave.semantics.interpreter.user_expressions import UserExpression
+    from conclave.explaining.expressions.user_expressions import UserExpression
     from conclave.semantics.results.costs import Bound
 
 
@@ -61,8 +61,8 @@ def _is_computed(item: str) -> bool:
 
 
 def _expression(text: str, model: Model, variables: Collection[str]) -> UserExpression:
-    from conclave.semantics.interpreter.expression_names import UnknownName
-    from conclave.semantics.interpreter.user_expressions import parse_expression
+    from conclave.explaining.expressions.expression_names import UnknownName
+    from conclave.explaining.expressions.user_expressions import parse_expression
     from conclave.semantics.traces.trace_text import one_line
 
     try:

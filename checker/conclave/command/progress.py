@@ -198,7 +198,7 @@ class _TerminalDisplay(ProgressDisplay):
             raise KeyboardInterrupt
 
     def _has_quick_values(self, shown: Verdict) -> bool:
-        from conclave.semantics.traces.shown_values import has_quick_values
+        from conclave.explaining.expressions.shown_values import has_quick_values
 
         return not self._has_slow_values and shown.trace is not None and has_quick_values(shown.trace)
 

@@ -60,7 +60,7 @@ def add_to(commands: Subcommands) -> None:
 
 
 def run(args: argparse.Namespace) -> int:
-    from conclave.semantics.interpreter.expression_limits import limiting_expressions
+    from conclave.explaining.expression_limits import limiting_expressions
     from conclave.semantics.requests.memory_limit import default_memory, parse_memory
 
     with limiting_expressions() as limits:

@@ -31,14 +31,7 @@ from conclave.checking.asking.simplest import is_timed_run
 from conclave.checking.engine import engines, with_total_time
 from conclave.checking.run_engine import run_engine
 from conclave.command.choose_variables import add_variable_options, check_attributes, parse_choice, with_choice
-from conclave.command.common import (
-    Subcommands,
-    add_configuration,
-    add_verbose,
-    add_why,
-    exit_status,
-    parse_seconds,
-)
+from conclave.command.common import Subcommands, add_configuration, add_verbose, add_why, exit_status, parse_seconds
 from conclave.command.since_last import PreviousCheck, add_watch, summarize
 from conclave.command.write_reports import (
     add_outputs,
@@ -48,6 +41,7 @@ from conclave.command.write_reports import (
     write_file,
     write_run,
 )
+from conclave.explaining.expression_limits import ExpressionLimits, expression_limits, limiting_expressions
 from conclave.language.classes.marks import MEASURE, marked_names
 from conclave.language.formulas.formula import is_ltl
 from conclave.language.lemmas import has_dedicated_lemma, lemmas_for
@@ -57,7 +51,6 @@ from conclave.language.properties import Scope
 from conclave.language.timeouts.parameters import start_window
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import has_drifting_timers
-from conclave.semantics.interpreter.expression_limits import ExpressionLimits, expression_limits, limiting_expressions
 from conclave.semantics.requests.request import Option, Request
 from conclave.semantics.results.election_properties import STABILITY
 from conclave.semantics.results.engine_names import AUTO, EVERY_N, EXPLORER, POR

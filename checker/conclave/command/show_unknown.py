@@ -17,7 +17,8 @@ from conclave.checking.engine import engines
 from conclave.command.terminal import colorize
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
-from conclave.language.timeouts.parameters import SLOW_LINKS
+from conclave.language.timeouts.budget import EARLY_TIMEOUTS
+from conclave.language.timeouts.parameters import LONGEST_STALL, SLOW_LINKS
 from conclave.semantics.requests.memory_limit import default_memory, free_address_space, memory_remedy, parse_memory
 from conclave.semantics.requests.widening import FACTORS, MAX_WIDER
 from conclave.semantics.results.election_properties import (
@@ -28,15 +29,10 @@ from conclave.semantics.results.election_properties import (
 from conclave.semantics.results.engine_names import AUTO, EVERY_N, EXPLORER
 from conclave.semantics.results.reasons import WIDER, HowToBound, Preamble, Remedies, Rerun, brief_reason, reruns_in
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
-from conclave.semantics.results.weaker import (
-    TrialKind,
-    delays_of,
-    describe_answer,
-    describe_weaker,
-    strongest_answer,
-    strongest_trial,
-)
+from conclave.semantics.results.weaker import STALLS, Delays, Trial, TrialKind, WeakerAnswer, delays_of, describe_scope
 from conclave.semantics.traces.trace_text import join_with_and
+
+_OF_TIMING = (LONGEST_STALL, SLOW_LINKS, EARLY_TIMEOUTS)
 
 _TIME_FACTOR = 10
 _LEAST_SECONDS = 60
@@ -259,3 +255,41 @@ def _applied(rerun: Rerun, args: argparse.Namespace, command: _Command) -> _Comm
             case (flag, *value) if not command.has(flag) and flag not in _foreign_flags(args.engine or AUTO):
                 command = command.with_option(flag, *value)
     return command
+
+
+def strongest_trial(trials: Sequence[Trial]) -> Trial | None:
+    return min(trials, key=lambda trial: ([*TrialKind].index(trial.kind), -trial.amount), default=None)
+
+
+def strongest_answer(answers: Sequence[WeakerAnswer]) -> WeakerAnswer | None:
+    """Return a violation if there is one, or else the proof that is closest to the user's nodes and faults."""
+
+    def distance(answer: WeakerAnswer) -> tuple[bool, bool, int, int]:
+        changes = {name: value for name, value in answer.parameters.items() if name not in _OF_TIMING}
+        dropped = sum(value == 0 for value in changes.values())
+        return answer.holds, bool(changes), dropped, len(answer.parameters) - (LONGEST_STALL in answer.parameters)
+
+    return min(answers, key=distance, default=None)
+
+
+def describe_answer(answer: WeakerAnswer, delays: Delays = STALLS) -> str:
+    """Return text such as "holds with n=4 (up to term 12)", with no more of the qualifier than its limits."""
+    limits = brief_reason(answer.qualifier)
+    clause = f"{'holds' if answer.holds else 'violated'} {describe_scope(answer.parameters, delays)}"
+    return f"{clause} ({limits})" if limits else clause
+
+
+def describe_weaker(answers: Sequence[WeakerAnswer], delays: Delays = STALLS) -> str:
+    """Return text such as "holds with crashes=1, and with n=4 (up to term 12)". Violations come first."""
+    groups: dict[tuple[bool, str], list[str]] = {}
+    for answer in sorted(answers, key=lambda answer: answer.holds):
+        scopes = groups.setdefault((answer.holds, answer.qualifier), [])
+        if answer.holds and LONGEST_STALL in answer.parameters and delays.name == STALLS.name:
+            scopes.append(describe_scope({SLOW_LINKS: 0}))
+        scopes.append(describe_scope(answer.parameters, delays))
+
+    clauses = []
+    for (holds, qualifier), configurations in groups.items():
+        clause = f"{'holds' if holds else 'violated'} {', and '.join(configurations)}"
+        clauses.append(f"{clause} ({qualifier})" if qualifier else clause)
+    return "; ".join(clauses)

@@ -11,4 +11,6 @@ Start with ``shrinking/``, which rids a counterexample of needless faults and st
 * ``faults/`` finds the faults of a model, and names those that a check has left out.
 * ``failover/`` measures the usual failover by random runs.
 * ``example_runs.py`` finds a run to draw if nothing is violated, with the short searches of ``lookahead.py``.
+* ``expressions/`` evaluates what a user asks about a state, and ``expression_limits.py`` bounds its time and memory.
+* Explanations and reports share ``time_axis.py``, ``run_ending.py`` and ``discarded_identities.py``.
 """

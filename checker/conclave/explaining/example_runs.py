@@ -18,6 +18,7 @@ from conclave.base.errors import ModelFault
 from conclave.base.work import Allowance, spending
 from conclave.checking import budgets
 from conclave.checking.sizes.sizing import fit_sizes
+from conclave.explaining.discarded_identities import discarded_identity
 from conclave.explaining.lookahead import nearest_goal
 from conclave.explaining.why.continuation import eager_schedule
 from conclave.explaining.why.rerun import RunExtension, RunPoint
@@ -35,7 +36,7 @@ from conclave.semantics.traces.absolute_counters import with_absolute_counters
 from conclave.semantics.traces.replay import ReplayError, replay
 from conclave.semantics.traces.replayer import Replayer
 from conclave.semantics.traces.trace import Trace, with_waits
-from conclave.semantics.traces.trace_text import discarded_identity, identity_name, join_with_and, node_name
+from conclave.semantics.traces.trace_text import identity_name, join_with_and, node_name
 from conclave.specs.election import agreed, elected, leads
 
 _INITIAL_STATES = 8

@@ -24,10 +24,10 @@ from conclave.checking.scopes.from_settled import SETTLED
 from conclave.checking.scopes.random_runs import RANDOM_RUNS
 from conclave.checking.scopes.side_search import SideSearch
 from conclave.checking.scopes.until_goal import ALL_UNTIL_GOAL, SOME_UNTIL_GOAL
+from conclave.command.show_unknown import describe_weaker
 from conclave.refuting.first_runs.first_runs import FirstRuns
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Stop
-from conclave.semantics.results.weaker import describe_weaker
 from tests.checking.scopes.heartbeats import DOES_NOT_FOLD, FOLDS, STUBBORN
 from tests.checking.scopes.small_models import Node, Rounds
 from tests.editing import edited

@@ -11,10 +11,10 @@ from conclave.checking.asking.unknown import all_unknown
 from conclave.checking.dispatch import dispatch
 from conclave.checking.run_engine import run_engine
 from conclave.command.as_json import verdict_as_dict
+from conclave.command.show_unknown import describe_weaker
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome, Stop
-from conclave.semantics.results.weaker import describe_weaker
 from tests.checking.scopes.small_models import SLIPS
 from tests.language.own_names import define
 from tests.strict_schema import validate_property

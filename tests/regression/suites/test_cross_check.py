@@ -9,15 +9,15 @@ from types import ModuleType
 
 import pytest
 
-from conclave.checking import cross_check as module
-from conclave.checking.cross_check import run_cross_checks
 from conclave.checking.run_engine import run_engine
 from conclave.engines.smt.effort import METHODS
 from conclave.language.election import Election
 from conclave.language.model import Model
 from conclave.models.chang_roberts import ChangRoberts
 from conclave.models.randomized import Randomized
+from conclave.regression.suites import cross_check as module
 from conclave.regression.suites.compare import add_cross_checks, compare
+from conclave.regression.suites.cross_check import run_cross_checks
 from conclave.regression.suites.suite import Configuration, find_suite, read_suite
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.contradictions import contradictions

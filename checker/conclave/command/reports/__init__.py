@@ -1,6 +1,7 @@
 """Renders verdicts and traces as text, HTML, JSON and diagrams. It reads results, whichever engine made them.
 
-* Text: start with ``text.py``, which lists the steps of a trace.
+* Text: start with ``text.py``, which lists the steps of a trace. ``initial_state.py`` chooses the variables
+  before the first step, and ``value_columns.py`` adds the values of expressions.
 * *Why*, with the deciding lines: ``why_text.py``, and ``why_markup.py`` with ``excerpts.py`` for pages.
 * ``answer_markup.py`` packs the answers of ``--why`` into a report, and ``answers.js`` shows one after a click.
 * A run in the terminal: ``short_list.py`` and ``sequence/text.py`` share ``margin.py`` for the time, ``folding.py``,

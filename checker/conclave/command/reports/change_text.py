@@ -9,11 +9,11 @@ from textwrap import indent
 from conclave.base.numerals import agreeing, plural
 from conclave.command.reports.outputs.summary import code_block
 from conclave.command.reports.sequence.text import diagram_text
+from conclave.explaining.time_axis import TimeAxis
 from conclave.regression.comparing.changed_models import NotCompared
 from conclave.regression.comparing.difference import EnterTree, VersionChange
 from conclave.semantics.results.verdict import Outcome, Verdict
 from conclave.semantics.traces.absolute_counters import with_absolute_counters
-from conclave.semantics.traces.time_axis import TimeAxis
 from conclave.semantics.traces.trace import Trace
 from conclave.semantics.traces.trace_text import format_step, join_with_and
 

@@ -5,9 +5,9 @@ import textwrap
 from itertools import islice
 
 from conclave.base.numerals import plural
+from conclave.command.reports.initial_state import initial_lines
 from conclave.command.reports.sequence.text import diagram_text
 from conclave.language.parameter_text import shown_parameters, title_of
-from conclave.semantics.traces.trace_text import initial_lines
 from conclave.systems.conformance.abstraction import plain_python
 from conclave.systems.conformance.conform import replay_steps
 from conclave.systems.conformance.lockstep import Difference

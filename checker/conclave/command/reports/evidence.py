@@ -23,6 +23,7 @@ from conclave.command.reports.text import probability_rows, trace_text
 from conclave.command.reports.timeline.page import timeline_player
 from conclave.command.reports.trace_data import trace_data
 from conclave.command.reports.why_markup import deciding_source, why_markup
+from conclave.explaining.run_ending import describe_loop
 from conclave.explaining.timing.clock_rates import footnote
 from conclave.language.timeouts.suspend_parameters import suspends_of
 from conclave.semantics.interpreter.subject import Traits
@@ -30,7 +31,7 @@ from conclave.semantics.results.probabilistic_results import Chances, Distributi
 from conclave.semantics.results.verdict import Outcome, Verdict
 from conclave.semantics.traces.narrator import Narrator
 from conclave.semantics.traces.trace import Trace
-from conclave.semantics.traces.trace_text import describe_irrelevant_steps, describe_loop, doc_summary, format_position
+from conclave.semantics.traces.trace_text import describe_irrelevant_steps, doc_summary, format_position
 
 UNKNOWN_ID = "«section-id»"
 """Stands for the id of a section, which the process of a row of faults does not know. Escaping keeps it."""

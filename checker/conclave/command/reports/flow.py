@@ -15,6 +15,8 @@ from dataclasses import dataclass, replace
 from functools import cached_property
 from itertools import combinations, groupby, permutations
 
+from conclave.command.reports.value_columns import value_columns
+from conclave.explaining.time_axis import TimeAxis
 from conclave.explaining.why.arrows import Arrow, MessageOutcome, arrows_of
 from conclave.language.data.types import Plain
 from conclave.language.model import Model, RuleAction, State
@@ -23,9 +25,8 @@ from conclave.language.rules import RuleKind
 from conclave.language.timeouts.suspend_parameters import suspends_of
 from conclave.semantics.interpreter.parties import is_party_of, is_same_party, node_type, parties
 from conclave.semantics.traces.absolute_counters import with_absolute_counters
-from conclave.semantics.traces.time_axis import TimeAxis
 from conclave.semantics.traces.trace import Trace, TraceStep
-from conclave.semantics.traces.trace_text import lane_name, node_name, short_node_name, value_columns
+from conclave.semantics.traces.trace_text import lane_name, node_name, short_node_name
 
 MAX_LANES_WITH_IDLE = 16
 """With more parties than this, idle parties get no lane."""

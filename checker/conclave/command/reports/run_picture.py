@@ -3,11 +3,11 @@
 from conclave.command.reports.evidence import trace_caption
 from conclave.command.reports.sequence.layout import DESKTOP_WIDTH
 from conclave.command.reports.sequence.svg import sequence_svg
+from conclave.explaining.run_ending import describe_loop
 from conclave.language.model import Model
 from conclave.language.parameter_text import shown_parameters, title_of
 from conclave.semantics.results.example import Example
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
-from conclave.semantics.traces.trace_text import describe_loop
 
 
 def result_picture(result: Run, max_width: float = DESKTOP_WIDTH) -> str | None:

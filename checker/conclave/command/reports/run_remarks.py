@@ -6,15 +6,11 @@ from dataclasses import replace
 
 from conclave.base.numerals import plural
 from conclave.command.reports.flow import MessageFlow
+from conclave.explaining.run_ending import describe_loop
 from conclave.explaining.timing.clock_rates import footnote
 from conclave.explaining.why.arrows import MessageOutcome
 from conclave.explaining.why.reordering import REORDERED
-from conclave.semantics.traces.trace_text import (
-    describe_loop,
-    format_content,
-    join_with_and,
-    printable,
-)
+from conclave.semantics.traces.trace_text import format_content, join_with_and, printable
 
 _IN_TRANSIT = "still in transit:"
 

@@ -11,14 +11,14 @@ from dataclasses import dataclass, replace
 from functools import partial
 from typing import Any
 
+from conclave.explaining.expressions.shown_values import values_in
+from conclave.explaining.expressions.user_expressions import UserExpression
 from conclave.language.data.types import INSTANT, BoolType, MapType, OptionalType, Plain, RecordType, Type
 from conclave.language.election import identities_of
 from conclave.language.model import Model, State
 from conclave.language.tables import NumberedType
 from conclave.language.timers import has_instants
 from conclave.semantics.interpreter.parties import node_type
-from conclave.semantics.interpreter.user_expressions import UserExpression
-from conclave.semantics.traces.shown_values import values_in
 from conclave.semantics.traces.shown_variables import shown_variables
 from conclave.semantics.traces.trace_text import (
     budget_names,

@@ -9,7 +9,11 @@ from collections.abc import Iterator
 from decimal import ROUND_CEILING
 
 from conclave.command.reports.flow import partition_spans, partition_variables
+from conclave.command.reports.initial_state import initial_lines
 from conclave.command.reports.timeline.text import timeline_text
+from conclave.command.reports.value_columns import value_columns
+from conclave.explaining.run_ending import describe_loop
+from conclave.explaining.time_axis import TimeAxis
 from conclave.explaining.timing.clock_rates import footnote, step_readings
 from conclave.language.rules import Pace
 from conclave.semantics.results.costs import Bound, Cost
@@ -17,19 +21,15 @@ from conclave.semantics.results.probabilistic_results import Average, Chances, V
 from conclave.semantics.traces.absolute_counters import with_absolute_counters
 from conclave.semantics.traces.narrator import Narrator
 from conclave.semantics.traces.shown_variables import hidden_names
-from conclave.semantics.traces.time_axis import TimeAxis
 from conclave.semantics.traces.trace import Trace, TraceStep
 from conclave.semantics.traces.trace_text import (
     budget_names,
     describe_irrelevant_steps,
-    describe_loop,
     format_send,
     format_step,
     format_step_kind,
-    initial_lines,
     partition_sides,
     printable,
-    value_columns,
 )
 
 MAX_DIGITS = 15

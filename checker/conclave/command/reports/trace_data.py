@@ -7,12 +7,12 @@ from typing import Any
 from conclave.command.reports.flow import MessageFlow
 from conclave.command.reports.sequence.frame import arrow_tooltip
 from conclave.command.reports.state_table import StateTable
+from conclave.explaining.run_ending import describe_loop
 from conclave.explaining.timing.clock_rates import step_readings
 from conclave.explaining.why.arrows import Arrow
 from conclave.semantics.traces.executed_lines import LineTracer, MethodSource
 from conclave.semantics.traces.trace import TraceStep
 from conclave.semantics.traces.trace_text import (
-    describe_loop,
     doc_summary,
     format_content,
     format_send,

@@ -14,6 +14,7 @@ from typing import NamedTuple
 
 from conclave.base.deadline import check_deadlines
 from conclave.base.exact import Time, exact
+from conclave.explaining.time_axis import TimeAxis
 from conclave.explaining.why.causality import CausalGraph
 from conclave.language.faults.suspends import is_suspend
 from conclave.language.model import State
@@ -28,7 +29,6 @@ from conclave.semantics.interpreter.growth import loop_key
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.interpreter.waiting import due_steps
 from conclave.semantics.traces.replay import trace_step
-from conclave.semantics.traces.time_axis import TimeAxis
 from conclave.semantics.traces.trace import Trace, TraceStep, with_inner_states
 
 LATENCY = "latency"

@@ -10,6 +10,7 @@ from itertools import combinations
 from random import Random
 
 from conclave.base.errors import ModelFault
+from conclave.explaining.time_axis import TimeAxis
 from conclave.explaining.timing.outage_sums import outage_facts
 from conclave.explaining.timing.sums import set_back
 from conclave.explaining.timing.unordered import find_overtaking
@@ -31,7 +32,6 @@ from conclave.semantics.results.trial_results import TrialResult
 from conclave.semantics.results.verdict import Verdict
 from conclave.semantics.traces.random_loops import drawn_timers, random_durations_in_loop, random_rules_in_loop
 from conclave.semantics.traces.replay import ReplayError
-from conclave.semantics.traces.time_axis import TimeAxis
 from conclave.semantics.traces.trace import Trace, TraceStep
 from conclave.semantics.traces.trace_text import join_with_and, node_name
 

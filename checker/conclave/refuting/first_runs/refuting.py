@@ -9,7 +9,6 @@ from typing import Any
 
 from conclave.base.errors import ModelFault, UsageError
 from conclave.checking import budgets
-from conclave.checking.lifted.choices import rules_that_choose_collections
 from conclave.checking.sizes.saturation import with_real_runs
 from conclave.engines.counterexamples.confirm import counts_steps
 from conclave.engines.liveness.resolve import resolve_atoms
@@ -21,6 +20,7 @@ from conclave.refuting.saved.judging import NoViolation, judge
 from conclave.refuting.saved.replaying import replay_saved
 from conclave.refuting.saved.saved_run import save
 from conclave.refuting.walks.bad_states import BadStateSearch
+from conclave.refuting.walks.choices import rules_that_choose_collections
 from conclave.refuting.walks.findings import FindingsBeyond
 from conclave.refuting.walks.loops import Loop, LoopSearch
 from conclave.refuting.walks.stepper import OutOfWork, Stepper, Walk

@@ -6,5 +6,6 @@ violations that are not spurious (``wider_bounds.py``). ``findings.py`` confirms
 
 ``stepper.py`` takes the steps of a walk, ``schedules.py`` chooses them, and ``deletion.py`` shortens a walk.
 ``induction.py`` proves that a loop with growing numbers repeats forever.
+``choices.py`` tells whether a step is disabled only because a range ends. Both compute with ``linear_numbers.py``.
 ``enumerations.py`` executes a run with longer ranges.
 """

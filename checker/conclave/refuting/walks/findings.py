@@ -11,10 +11,10 @@ from dataclasses import replace
 from conclave.base.deadline import Cause
 from conclave.base.errors import ModelFault
 from conclave.base.text import join_sentences
-from conclave.checking.lifted.choices import rules_that_choose_collections
 from conclave.checking.lifted.lifting import first_passed_bound
 from conclave.language.model import Model, Rule, State
 from conclave.language.steps import Step
+from conclave.refuting.walks.choices import rules_that_choose_collections
 from conclave.refuting.walks.loops import Loop
 from conclave.refuting.walks.stepper import OutOfWork, Stepper, Walk
 from conclave.refuting.walks.wider_bounds import LATE_ROUND, is_in_doubt, judge, required_disabled, steps_that_refute

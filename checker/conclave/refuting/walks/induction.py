@@ -12,8 +12,6 @@ from enum import Enum, auto
 from itertools import combinations
 
 from conclave.base.errors import ModelFault
-from conclave.checking.lifted.choices import chooses_among_growing, runs_out_of_choices
-from conclave.checking.lifted.linear_numbers import NotLinear, Validity, coefficients, linear
 from conclave.engines.counterexamples.confirm import Observer, predicates_of
 from conclave.engines.liveness.ltl.lasso_check import ObservedRun, starved_groups
 from conclave.language.data.types import BagType, Plain, Type
@@ -22,6 +20,8 @@ from conclave.language.model import Model, State
 from conclave.language.steps import Step
 from conclave.language.timers import has_instants
 from conclave.refuting.growth.pumping import parts_of
+from conclave.refuting.walks.choices import chooses_among_growing, runs_out_of_choices
+from conclave.refuting.walks.linear_numbers import NotLinear, Validity, coefficients, linear
 from conclave.refuting.walks.stepper import Move, Stepper, Vertex
 from conclave.semantics.interpreter.growth import numbers_in, numbers_of, shape_of, with_numbers
 

@@ -14,9 +14,9 @@ from math import inf
 
 from conclave.base.errors import ConclaveError, ModelFault
 from conclave.checking.beyond.sample import WALKS
-from conclave.checking.lifted.choices import chooses_numbers, runs_out_of_choices
 from conclave.checking.lifted.lifting import passes_bound
 from conclave.checking.lifted.named_numbers import Named, named_values, raised, widening_numbers
+from conclave.checking.lifted.number_parameters import chooses_numbers
 from conclave.checking.verdicts import temporal
 from conclave.engines.counterexamples.confirm import rules_toward_goal
 from conclave.engines.liveness.resolve import resolve_atoms
@@ -25,6 +25,7 @@ from conclave.language.formulas.formula import is_ctl
 from conclave.language.model import Model, Rule, State
 from conclave.language.properties import NO_MODEL_ERROR, is_checked_if_enabled
 from conclave.language.steps import Step
+from conclave.refuting.walks.choices import runs_out_of_choices
 from conclave.refuting.walks.enumerations import Enumerations
 from conclave.refuting.walks.stepper import Stepper, Walk, Work, failing_step
 from conclave.semantics.interpreter.growth import numbers_of

@@ -4,7 +4,7 @@ Start with ``suite.py`` (the format) and ``check_suites.py``, which takes each c
 
 1. ``deciding.py`` asks saved runs and engines in turn, and ``empty_proofs.py`` tests their proofs.
    ``missed_violations.py`` widens the limits of a ◐ that should fail. ``result_cache.py`` skips both for unchanged
-   configurations.
+   configurations. ``cross_check.py`` holds engines against each other.
 2. ``compare.py`` writes an entry for each expectation into a ledger (``ledger.py``), from which alone the outcome is
    read. ``weaker_proofs.py`` notices a proof that assumes more than the recorded one.
    ``earlier_limits.py`` reads the limits that earlier versions stored.

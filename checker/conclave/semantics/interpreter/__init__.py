@@ -15,8 +15,6 @@ Start with ``interpreter.py``. Every other back end is tested against it, and it
 * Searches without the compiler: ``pruning_interpreter.py`` skips steps that are known to be disabled, from what
   ``language/data/read_tracking.py`` and ``marks.py`` record. ``swarm.py`` and ``random_states.py`` make random runs.
   ``waiting.py`` lets these pass many ticks in one step.
-* What a user asks about a state: ``user_expressions.py``, with ``expression_names.py``.
-  ``expression_limits.py`` bounds the time and memory of an evaluation, and ``shortening.py`` the text of its value.
 * Rules, actors or programs: ``subject.py`` defines ``SubjectInterface``, through which callers ask for what differs
   between them. The interfaces of this package are ``Traits`` and ``Rebinder`` (``rebinder.py``).
 """

@@ -1,22 +1,18 @@
 """What accompanies an *unknown*: the answers with shorter stalls, or fewer nodes or faults, and what was tried."""
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Mapping
 from enum import Enum
 from typing import TYPE_CHECKING, NamedTuple
 
 from conclave.base.exact import Time
 from conclave.base.numerals import plural
 from conclave.language.model import Model
-from conclave.language.timeouts.budget import EARLY_TIMEOUTS
 from conclave.language.timeouts.parameters import LONGEST_STALL, SLOW_LINKS
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.units import time_unit_of
-from conclave.semantics.results.reasons import brief_reason
 
 if TYPE_CHECKING:
     from conclave.semantics.results.outage import Failover
-
-_OF_TIMING = (LONGEST_STALL, SLOW_LINKS, EARLY_TIMEOUTS)
 
 
 class Delays(NamedTuple):
@@ -26,7 +22,7 @@ class Delays(NamedTuple):
     unit: str | None = None
 
 
-_STALLS = Delays("stalls")
+STALLS = Delays("stalls")
 
 
 class WeakerAnswer(NamedTuple):
@@ -81,54 +77,16 @@ class Trial(NamedTuple):
         return f"no violation {words.format(plural(self.amount, noun))}{within}"
 
 
-def strongest_trial(trials: Sequence[Trial]) -> Trial | None:
-    return min(trials, key=lambda trial: ([*TrialKind].index(trial.kind), -trial.amount), default=None)
-
-
-def strongest_answer(answers: Sequence[WeakerAnswer]) -> WeakerAnswer | None:
-    """Return a violation if there is one, or else the proof that is closest to the user's nodes and faults."""
-
-    def distance(answer: WeakerAnswer) -> tuple[bool, bool, int, int]:
-        changes = {name: value for name, value in answer.parameters.items() if name not in _OF_TIMING}
-        dropped = sum(value == 0 for value in changes.values())
-        return answer.holds, bool(changes), dropped, len(answer.parameters) - (LONGEST_STALL in answer.parameters)
-
-    return min(answers, key=distance, default=None)
-
-
-def describe_answer(answer: WeakerAnswer, delays: Delays = _STALLS) -> str:
-    """Return text such as "holds with n=4 (up to term 12)", with no more of the qualifier than its limits."""
-    limits = brief_reason(answer.qualifier)
-    clause = f"{'holds' if answer.holds else 'violated'} {describe_scope(answer.parameters, delays)}"
-    return f"{clause} ({limits})" if limits else clause
-
-
 def delays_of(model: Model) -> Delays:
     timing = timing_of(model)
     unit = time_unit_of(type(model))
     if not timing.pauses:
-        return Delays(_STALLS.name, unit)
+        return Delays(STALLS.name, unit)
     can_stall = model.parameters.get(SLOW_LINKS) and any(map(timing.must_be_received, model.rules))
     return Delays("stalls and pauses" if can_stall else "pauses", unit)
 
 
-def describe_weaker(answers: Sequence[WeakerAnswer], delays: Delays = _STALLS) -> str:
-    """Return text such as "holds with crashes=1, and with n=4 (up to term 12)". Violations come first."""
-    groups: dict[tuple[bool, str], list[str]] = {}
-    for answer in sorted(answers, key=lambda answer: answer.holds):
-        scopes = groups.setdefault((answer.holds, answer.qualifier), [])
-        if answer.holds and LONGEST_STALL in answer.parameters and delays.name == _STALLS.name:
-            scopes.append(describe_scope({SLOW_LINKS: 0}))
-        scopes.append(describe_scope(answer.parameters, delays))
-
-    clauses = []
-    for (holds, qualifier), configurations in groups.items():
-        clause = f"{'holds' if holds else 'violated'} {', and '.join(configurations)}"
-        clauses.append(f"{clause} ({qualifier})" if qualifier else clause)
-    return "; ".join(clauses)
-
-
-def describe_scope(parameters: Mapping[str, Time], delays: Delays = _STALLS) -> str:
+def describe_scope(parameters: Mapping[str, Time], delays: Delays = STALLS) -> str:
     if parameters == {SLOW_LINKS: 0}:
         return "without stalls"
     if LONGEST_STALL in parameters:

@@ -7,8 +7,8 @@ executing them in the interpreter.
   ``random_loops.py`` (loops that refute nothing).
 * The same run in other terms: ``absolute_counters.py``, ``widened_model.py``, ``executed_lines.py`` (lines of source),
   and ``timeline.py`` (a run of programs, in seconds).
-* Words that all reports share: ``trace_text.py`` and ``step_wording.py``; for durations, ``time_axis.py`` and
-  ``shown_variables.py``. ``shown_values.py`` evaluates the expressions of a ``VariableChoice``.
+* Words that all reports share: ``trace_text.py``, ``step_wording.py`` and ``shown_variables.py``.
+  ``variable_choice.py`` has what the reader wants to see.
 * The interfaces of a subject (see ``interpreter/subject.py``) that concern runs: ``replayer.py``, ``author_code.py``,
   ``state_wording.py`` and ``narrator.py``.
 """

@@ -1,16 +1,14 @@
 """Formats nodes, messages, steps and values, in the same way for all reports.
 
 A value is shown by its declared type. Names and values come from the model, so they pass through ``printable``, which
-escapes control characters. What cannot matter to the reader is left out, such as counters of faults. To find the
-initial values that do matter, ``needed_values`` executes the steps of a run again with other values.
+escapes control characters. What cannot matter to the reader is left out, such as counters of faults.
 """
 
 import inspect
 import re
-from collections.abc import Callable, Collection, Iterable, Iterator
+from collections.abc import Callable, Iterable
 from enum import Enum
 from functools import partial
-from itertools import islice
 from pathlib import Path
 
 from conclave.base.errors import Position
@@ -20,26 +18,19 @@ from conclave.language.data.data_types import ClassType, UnionType
 from conclave.language.data.types import EnumType, MapType, OptionalType, Plain, RecordType, Type
 from conclave.language.diagnostics.source_positions import SHIPPED_DIRS
 from conclave.language.election import identities_of
-from conclave.language.model import InitialKind, Model, Rule, RuleAction, State
+from conclave.language.model import Model, Rule, RuleAction, State
 from conclave.language.params import named_links
 from conclave.language.partitions import LINK_HEALS, Partitions, side_of
 from conclave.language.party import PartyType
-from conclave.language.rules import Pace, RuleKind
+from conclave.language.rules import RuleKind
 from conclave.language.steps import Step
-from conclave.language.tables import NumberedType
 from conclave.language.timeouts.budget import EARLY_TIMEOUTS_LEFT, budget_of
 from conclave.language.timeouts.expansion import DUE
 from conclave.language.timers import has_instants
-from conclave.semantics.interpreter.interpreter import Interpreter, Message
+from conclave.semantics.interpreter.interpreter import Message
 from conclave.semantics.interpreter.parties import is_party_of, party_types
-from conclave.semantics.traces.shown_variables import WordedType, carries_identities, hidden_names, shown_content_type
+from conclave.semantics.traces.shown_variables import hidden_names, shown_content_type
 from conclave.semantics.traces.trace import Trace, TraceStep
-
-_MAX_STEPS = 40
-"""Number of steps, from the start of the run, that are repeated."""
-
-_MAX_ALTERNATIVES = 3
-"""Number of alternative values that are tried per variable."""
 
 
 def printable(text: str) -> str:
@@ -238,35 +229,6 @@ def budget_names(model: Model) -> frozenset[str]:
     return frozenset((shared | per_link | StateWording.of(model).hidden_variables) & model.variables.keys())
 
 
-def discarded_identity(model: Model, step: TraceStep) -> int | None:
-    """Return the identity that a step receives and discards, since the node has a larger one.
-
-    The message is that number, or has it in a field ``identity``. The step has no effect, or sends the node's own.
-    """
-    identities = identities_of(model, step.before)
-    received = step.received
-    if received is None or step.rule.action is not RuleAction.METHOD or step.state is None:
-        return None
-    if type(received.target) is not int or received.target not in range(len(identities)):
-        return None
-
-    own = identities[received.target]
-    identity = _carried_identity(model, received)
-    if identity is None or identity not in identities or identity >= own:
-        return None
-    sent = [_carried_identity(model, message) for message in step.sent if message.network == received.network]
-    return identity if sent == [own] or not (sent or step.changes) else None
-
-
-def _carried_identity(model: Model, message: Message) -> int | None:
-    typ = model.networks[message.network].carries
-    if type(typ) is RecordType:
-        carried: int | None = dict(zip(typ.names, message.content, strict=True)).get("identity")
-        return carried
-    is_worded = isinstance(shown_content_type(model, message.network), WordedType)
-    return message.content if is_worded or carries_identities(model, message.network) else None
-
-
 def format_step_kind(step: TraceStep) -> str:
     return "fault" if step.rule.kind is RuleKind.FAULT else ""
 
@@ -303,63 +265,6 @@ def environment_names(model: Model) -> set[str]:
     }
 
 
-def initial_lines(trace: Trace) -> list[tuple[str, str]]:
-    """Return the names and formatted values of the variables that matter in the initial state.
-
-    Fault counters are omitted. So is a variable that always starts at its default value, if no step changes it or
-    depends on it, unless the run has no steps.
-    """
-    model = trace.model
-    hidden = budget_names(model) | model.networks.keys()
-    relevant = {change.variable for step in trace for change in step.changes}
-    if not trace.steps:
-        relevant = set(model.variables)
-    unchanged = model.variables.keys() - hidden - relevant - environment_names(model)
-    relevant |= needed_values(trace, unchanged)
-
-    lines: list[tuple[str, str]] = []
-    for (name, typ), value in zip(model.variables.items(), trace.initial, strict=True):
-        initial = model.initial_values[name]
-        is_default = initial.kind is InitialKind.LISTED and initial.listed == (typ.first,)
-        if trace.choice and isinstance(typ, MapType) and getattr(typ.element_type, "parts", None):
-            lines += _chosen_attributes(trace, name, typ, value)
-        elif trace.choice.shows(name, name not in hidden and (name in relevant or not is_default)):
-            lines.append((printable(name), printable(format_variable(typ, value))))
-    return lines
-
-
-def _chosen_attributes(trace: Trace, name: str, typ: MapType, actors: Plain) -> Iterator[tuple[str, str]]:
-    assert isinstance(typ.element_type, NumberedType) and typ.element_type.parts is not None
-    for key, actor in zip(typ.keys, actors, strict=True):
-        attributes, _ = typ.element_type.parts(actor)
-        if shown := [f"{path}={text}" for path, text in attributes.items() if trace.choice.shows(path)]:
-            yield printable(f"{name}[{typ.domain.show(key)}]"), printable(", ".join(shown))
-
-
-def value_columns(trace: Trace) -> dict[str, list[str]]:
-    """Return each expression of the trace's choice with its value in each state, all as printable lines."""
-    if not trace.choice.expressions:
-        return {}
-    from conclave.semantics.traces.shown_values import shown_values
-
-    columns = shown_values(trace, trace.choice.expressions)
-    return {one_line(text): [one_line(str(value)) for value in column] for text, column in columns.items()}
-
-
-def links_in_use(model: Model, state: State) -> list[tuple[str, str, str]]:
-    """Return each non-empty link as its network, ``0 → 1``, and its messages in delivery order."""
-    rows = []
-    values = dict(zip(model.variables, state, strict=True))
-    for name, links in model.networks.items():
-        for source, row in zip(links.node, values[name], strict=True):
-            for target, queue in zip(links.node, row, strict=True):
-                if queue:
-                    link = f"{links.node.show(source)} → {links.node.show(target)}"
-                    content = "; ".join(format_value(shown_content_type(model, name), message) for message in queue)
-                    rows.append((printable(name), printable(link), printable(content)))
-    return rows
-
-
 def join_with_and(names: Iterable[object]) -> str:
     """Format as ``promised, phase and vote``."""
     items = [str(name) for name in names]
@@ -377,68 +282,6 @@ def describe_irrelevant_steps(trace: Trace) -> str:
     if len(trace.aside) == 1:
         return f"step {numbers} has no part in this"
     return f"steps {numbers} have no part in this"
-
-
-def steps_enabled_at_end(trace: Trace) -> list[Step]:
-    """Return the steps that could go on with a run that ends, apart from those that change nothing."""
-    rules = {rule.name: rule for rule in trace.model.rules}
-    enabled = Interpreter(trace.model).enabled_steps(trace.states[-1])
-    steps = [step for step in enabled if not rules[step.rule].is_delivery_optional]
-    if has_instants(trace.model):  # time still passes
-        return [step for step in steps if rules[step.rule].timing is not Pace.TICK]
-    return steps
-
-
-def describe_loop(trace: Trace) -> str:
-    """Describe how a lasso ends; empty for a finite run."""
-    from conclave.semantics.traces.time_axis import TimeAxis
-
-    if trace.loop_start is None:
-        return ""
-    if trace.loop_start == len(trace):
-        if not steps_enabled_at_end(trace):
-            return "the run ends here: no step is enabled"
-        return "the run may end here: all enabled steps are optional"
-
-    first = trace.loop_start + 1
-    last = len(trace)
-    times = TimeAxis(trace).times
-    period = f", with a period of {times[last] - times[trace.loop_start]}" if times else ""
-    if first == last:
-        return f"end of the loop: step {first} repeats forever{period}"
-    return f"end of the loop: steps {first} to {last} repeat forever{period}"
-
-
-def needed_values(trace: Trace, names: Collection[str]) -> set[str]:
-    """Return those of the unchanging variables ``names`` for which some step differs with another value."""
-    interpreter = Interpreter(trace.model)
-    needed = set()
-    for index, (name, typ) in enumerate(trace.model.variables.items()):
-        if name not in names:
-            continue
-        values = list(islice(_alternatives(typ, trace.initial[index]), _MAX_ALTERNATIVES))
-        if any(_affects_step(interpreter, step, index, value) for step in trace.steps[:_MAX_STEPS] for value in values):
-            needed.add(name)
-    return needed
-
-
-def _alternatives(typ: Type, value: Plain) -> Iterator[Plain]:
-    """Yield other values of the type. For a map, every element differs."""
-    if isinstance(typ, MapType):
-        yield from zip(*(_alternatives(typ.element_type, part) for part in value), strict=False)
-    else:
-        yield from (candidate for candidate in typ.values() if candidate != value)
-
-
-def _affects_step(interpreter: Interpreter, step: TraceStep, index: int, value: Plain) -> bool:
-    """Return whether the step has another outcome if variable ``index`` is set to ``value``."""
-    before = (*step.before[:index], value, *step.before[index + 1 :])
-    outcome = interpreter.perform(before, step.step)
-    if outcome is None or outcome.state is None or step.state is None:
-        return outcome is None or (outcome.state is None) != (step.state is None)
-    # The variable itself differs by construction, so it is left out of the comparison.
-    after = (*outcome.state[:index], step.state[index], *outcome.state[index + 1 :])
-    return after != step.state or outcome.sent != step.sent
 
 
 def format_length(trace: Trace) -> str:

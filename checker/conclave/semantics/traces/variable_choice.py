@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
-    from conclave.semantics.interpreter.user_expressions import UserExpression
+    from conclave.explaining.expressions.user_expressions import UserExpression
 
 USUAL = "*"
 """Stands for the variables that appear without a choice."""

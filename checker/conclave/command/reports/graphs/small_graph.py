@@ -24,11 +24,11 @@ from conclave.language.steps import Step
 from conclave.semantics.compiler.size_limits import too_many_initial
 from conclave.semantics.interpreter.interpreter import Interpreter, Message
 from conclave.semantics.interpreter.parties import node_type
-from conclave.semantics.traces.shown_variables import shown_variables
+from conclave.semantics.traces.shown_variables import shown_content_type, shown_variables
 from conclave.semantics.traces.trace_text import (
     format_content,
+    format_value,
     format_variable,
-    links_in_use,
     partition_sides,
     printable,
     short_node_name,
@@ -270,3 +270,17 @@ def to_aldebaran(graph: SmallGraph) -> str:
         lines.append(f'({edge.source}, "{label}", {edge.target})')
 
     return "\n".join([f"des ({start}, {len(lines)}, {states})", *lines]) + "\n"
+
+
+def links_in_use(model: Model, state: State) -> list[tuple[str, str, str]]:
+    """Return each non-empty link as its network, ``0 → 1``, and its messages in delivery order."""
+    rows = []
+    values = dict(zip(model.variables, state, strict=True))
+    for name, links in model.networks.items():
+        for source, row in zip(links.node, values[name], strict=True):
+            for target, queue in zip(links.node, row, strict=True):
+                if queue:
+                    link = f"{links.node.show(source)} → {links.node.show(target)}"
+                    content = "; ".join(format_value(shown_content_type(model, name), message) for message in queue)
+                    rows.append((printable(name), printable(link), printable(content)))
+    return rows

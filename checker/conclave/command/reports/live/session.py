@@ -20,6 +20,7 @@ from conclave.command.reports.sequence.svg import draw_sequence
 from conclave.command.reports.state_table import StateTable
 from conclave.command.reports.timeline.page import timeline_data, timeline_table
 from conclave.command.reports.trace_data import trace_data
+from conclave.explaining.run_ending import describe_loop
 from conclave.language.diagnostics.warnings import ModelWarning, warnings_of
 from conclave.language.model import Model, State
 from conclave.language.properties import Property, is_checked_if_enabled
@@ -28,7 +29,7 @@ from conclave.semantics.results.verdict import Run
 from conclave.semantics.traces.narrator import Narrator
 from conclave.semantics.traces.replayer import Replayer
 from conclave.semantics.traces.trace import Trace
-from conclave.semantics.traces.trace_text import describe_loop, format_position, printable, short_node_name
+from conclave.semantics.traces.trace_text import format_position, printable, short_node_name
 
 Predicate = Callable[[Any], Any]
 

@@ -65,7 +65,7 @@ def trace_itf(trace: Trace) -> str:
         {"#meta": {"index": k}, _ACTION_KEY: action, **_variables(trace, state)}
         for k, (state, action) in enumerate(zip(states, actions, strict=True))
     ]
-    from conclave.semantics.traces.time_axis import TimeAxis
+    from conclave.explaining.time_axis import TimeAxis
 
     for row, time in zip(rows, TimeAxis(trace).times, strict=False):
         row["#meta"]["time"] = time

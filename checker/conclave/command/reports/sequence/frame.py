@@ -15,19 +15,13 @@ from operator import attrgetter
 from conclave.command.reports.flow import MessageFlow, PartitionSpan
 from conclave.command.reports.sequence.labels import CHAR_WIDTH, ArrowLine, Label, Point, Rect
 from conclave.command.reports.step_words import argument_text
+from conclave.explaining.discarded_identities import discarded_identity
 from conclave.explaining.why.arrows import Arrow, MessageOutcome
 from conclave.language.model import Model
 from conclave.language.timeouts.expansion import slow_link, stall_ends
 from conclave.language.timers import SUSPENDS_LEFT
 from conclave.semantics.traces.trace import TraceStep
-from conclave.semantics.traces.trace_text import (
-    discarded_identity,
-    format_content,
-    format_step,
-    partition_sides,
-    printable,
-    truncate,
-)
+from conclave.semantics.traces.trace_text import format_content, format_step, partition_sides, printable, truncate
 
 ROW_HEIGHT = 44.0
 FOLDED_ROW_HEIGHT = 15.0

@@ -91,7 +91,7 @@ function loopStart({ states, fault }) {
   const found = fault ? -1 : states.findIndex((state, k) => k < states.length - 1 && state.every((value, at) => value === last[at]));
   return found < 0 ? undefined : found;
 }
-/* Give each step its time, and merge ticks in a row into the last one, as semantics/traces/time_axis.py does. */
+/* Give each step its time, and merge ticks in a row into the last one, as explaining/time_axis.py does. */
 const isTick = (step) => step?.rule.time > 0 && step.rule.kind !== "fault";
 function addTimes(run) {
   const loop = loopStart(run);

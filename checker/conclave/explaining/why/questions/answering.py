@@ -12,16 +12,15 @@ from itertools import zip_longest
 from typing import Any
 
 from conclave.base.numerals import plural
+from conclave.explaining.expressions.expression_names import SELF, outer_names
+from conclave.explaining.expressions.shortening import shortened, with_magnitudes
+from conclave.explaining.expressions.shown_values import ShownValue, value_in
+from conclave.explaining.expressions.user_expressions import UserExpression
 from conclave.explaining.why.finding_rows import without_details
 from conclave.explaining.why.questions.bad_state import BadState
 from conclave.explaining.why.questions.listing import Listing
 from conclave.explaining.why.questions.missed_goal import MissedGoal, misses_goal
-from conclave.explaining.why.questions.question import (
-    PropertyName,
-    RulePattern,
-    WhyQuestion,
-    cell_named,
-)
+from conclave.explaining.why.questions.question import PropertyName, RulePattern, WhyQuestion, cell_named
 from conclave.explaining.why.questions.reads import entries_of
 from conclave.explaining.why.questions.rules import RuleAnswers
 from conclave.explaining.why.questions.values import ValueAnswers
@@ -32,12 +31,8 @@ from conclave.explaining.why.slicing.obstacles import describe_state
 from conclave.explaining.why.slicing.wording import Wording, own_names
 from conclave.language.formulas.formula import Formula
 from conclave.language.properties import Property
-from conclave.semantics.interpreter.expression_names import SELF, outer_names
-from conclave.semantics.interpreter.shortening import shortened, with_magnitudes
-from conclave.semantics.interpreter.user_expressions import UserExpression
 from conclave.semantics.results.answers import Section, WhyAnswer
 from conclave.semantics.results.deciding_lines import DecidingFact, DecidingLine, Reading
-from conclave.semantics.traces.shown_values import ShownValue, value_in
 from conclave.semantics.traces.trace import Trace
 from conclave.semantics.traces.trace_text import format_step
 

@@ -5,6 +5,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 
 from conclave.base.errors import UsageError
+from conclave.explaining.expressions.user_expressions import UserExpression, parse_expression
 from conclave.explaining.why.slicing.cells import cell_name, cell_type
 from conclave.explaining.why.slicing.events import Cell
 from conclave.language.data.data_types import UnionType
@@ -12,7 +13,6 @@ from conclave.language.data.types import MapType, OptionalType, Plain, RecordTyp
 from conclave.language.diagnostics.mistakes import did_you_mean
 from conclave.language.model import Model, Rule
 from conclave.language.steps import Message, Step
-from conclave.semantics.interpreter.user_expressions import UserExpression, parse_expression
 from conclave.semantics.requests.property_selection import select_properties
 from conclave.semantics.traces.shown_variables import hidden_names
 from conclave.semantics.traces.trace_text import join_with_or

@@ -14,6 +14,7 @@ from typing import NamedTuple
 
 from conclave.base.deadline import check_deadlines
 from conclave.base.exact import Time
+from conclave.explaining.time_axis import TimeAxis
 from conclave.explaining.why.arrows import Arrow, arrows_of
 from conclave.explaining.why.slicing.cells import cell_value
 from conclave.explaining.why.slicing.events import Cell, Effect, Recording, Send, Value, Write, inputs_of
@@ -28,7 +29,6 @@ from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import has_drifting_timers, has_phases, ticks_of
 from conclave.semantics.interpreter.inside_waits import inner_states
 from conclave.semantics.interpreter.interpreter import Interpreter
-from conclave.semantics.traces.time_axis import TimeAxis
 from conclave.semantics.traces.trace import Trace
 
 LOOK_BACK = 1_000

@@ -9,9 +9,9 @@ import pytest
 
 from conclave import Map, Model, Network, Optional, Param, Range, Set, Var, eventually, receive, rule, temporal, when
 from conclave.base.errors import ModelFault, UsageError
+from conclave.explaining.expressions.user_expressions import parse_expression
 from conclave.language.data.types import ORIGIN
 from conclave.models.row_lease import RowLease
-from conclave.semantics.interpreter.user_expressions import parse_expression
 
 BONUS = 10
 RANKS = [1, 0]

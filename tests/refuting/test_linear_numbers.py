@@ -5,7 +5,7 @@ from itertools import product
 
 import pytest
 
-from conclave.checking.lifted.linear_numbers import NotLinear, Validity, coefficients, linear
+from conclave.refuting.walks.linear_numbers import NotLinear, Validity, coefficients, linear
 
 RELATIONS = (operator.eq, operator.ne, operator.lt, operator.le, operator.gt, operator.ge)
 LINES = list(product(range(-7, 8, 2), range(-2, 4)))

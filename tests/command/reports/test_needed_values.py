@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from conclave import Bool, Election, Map, Model, Network, Party, Range, Timer, Var, check, rule, when
-from conclave.semantics.traces.trace_text import initial_lines
+from conclave.command.reports.initial_state import initial_lines
 from tests.command.reports.examples import Hasty, run
 
 pytestmark = pytest.mark.soundness

@@ -5,10 +5,10 @@ from functools import partial
 from typing import NamedTuple
 
 from conclave.base.errors import ModelFault
+from conclave.explaining.expression_limits import evaluate_briefly, evaluate_limited, expression_limits
+from conclave.explaining.expressions.shortening import shortened
+from conclave.explaining.expressions.user_expressions import UserExpression
 from conclave.language.model import Model, State
-from conclave.semantics.interpreter.expression_limits import evaluate_briefly, evaluate_limited, expression_limits
-from conclave.semantics.interpreter.shortening import shortened
-from conclave.semantics.interpreter.user_expressions import UserExpression
 from conclave.semantics.traces.absolute_counters import with_absolute_counters
 from conclave.semantics.traces.trace import Trace
 

@@ -46,7 +46,7 @@ def _is_notable(trace: Trace, tick: TraceStep) -> bool:
 
 
 def _steps_that_change_expressions(trace: Trace) -> set[int]:
-    from conclave.semantics.traces.shown_values import shown_values
+    from conclave.explaining.expressions.shown_values import shown_values
 
     columns = shown_values(trace, trace.choice.expressions).values()
     return {number for column in columns for number in range(1, len(column)) if column[number] != column[number - 1]}

@@ -8,23 +8,12 @@ from dataclasses import replace
 from itertools import combinations
 
 from conclave.base.errors import Disabled
-from conclave.checking.lifted.linear_numbers import MixedLines, NotLinear, Validity, linear
-from conclave.language.data.types import (
-    BagType,
-    FifoType,
-    IntType,
-    MapType,
-    OptionalType,
-    Plain,
-    RecordType,
-    SetType,
-    Type,
-)
+from conclave.checking.lifted.number_parameters import chooses_numbers, has_numbers
+from conclave.language.data.types import IntType, OptionalType, Plain, RecordType, Type
 from conclave.language.model import Model, Rule, State
 from conclave.language.steps import Step
+from conclave.refuting.walks.linear_numbers import MixedLines, NotLinear, Validity, linear
 from conclave.semantics.interpreter.interpreter import Interpreter
-from conclave.semantics.interpreter.parties import node_type
-from conclave.semantics.results.scope_text import belongs_to_environment
 
 Place = tuple[int, ...]
 """The index of an argument, and those of the nested fields that lead to a number."""
@@ -68,13 +57,9 @@ def rules_that_choose_collections(lifted: Model, rules: Iterable[Rule]) -> list[
             return any(map(has_collection, typ.types))
         if isinstance(typ, OptionalType):
             return has_collection(typ.element_type)
-        return not isinstance(typ, IntType) and _has_numbers(lifted, typ)
+        return not isinstance(typ, IntType) and has_numbers(lifted, typ)
 
     return [rule.name for rule in rules if any(has_collection(parameter.type) for parameter in rule.parameters)]
-
-
-def chooses_numbers(lifted: Model, rule: Rule) -> bool:
-    return not belongs_to_environment(rule) and any(_has_numbers(lifted, p.type) for p in rule.parameters)
 
 
 def _last_choices(
@@ -84,7 +69,7 @@ def _last_choices(
     for rule in rules:
         if not chooses_numbers(interpreter.model, rule):
             continue
-        names = {parameter.name for parameter in rule.parameters if _has_numbers(interpreter.model, parameter.type)}
+        names = {parameter.name for parameter in rule.parameters if has_numbers(interpreter.model, parameter.type)}
         for step in interpreter.steps(state, [rule]):
             named = ((k, argument) for k, argument in enumerate(step.arguments) if argument.name in names)
             last = [end for k, a in named for end in _ends(interpreter.model, a.type, a.value, (k,))]
@@ -94,7 +79,7 @@ def _last_choices(
 
 def _ends(lifted: Model, typ: Type, value: Plain, place: Place) -> Iterator[tuple[Place, int]]:
     """Yield the numbers in a value that end their ranges, apart from those in collections."""
-    if value is None or not _has_numbers(lifted, typ):
+    if value is None or not has_numbers(lifted, typ):
         return
     if isinstance(typ, OptionalType):
         yield from _ends(lifted, typ.element_type, value, place)
@@ -109,17 +94,6 @@ def _with_number(value: Plain, path: Place, number: int) -> Plain:
     if not path:
         return number
     return tuple(_with_number(part, path[1:], number) if k == path[0] else part for k, part in enumerate(value))
-
-
-def _has_numbers(lifted: Model, typ: Type) -> bool:
-    if isinstance(typ, RecordType):
-        return any(_has_numbers(lifted, part) for part in typ.types)
-    if isinstance(typ, OptionalType | SetType | MapType | BagType | FifoType):
-        return _has_numbers(lifted, typ.element_type)
-    if type(typ) is not IntType:
-        return False
-    nodes = node_type(lifted)
-    return not isinstance(nodes, IntType) or (nodes, nodes.size_name) != (typ, typ.size_name)
 
 
 def _is_ever_enabled(interpreter: Interpreter, state: State, step: Step, starts: Mapping[Place, int]) -> bool:

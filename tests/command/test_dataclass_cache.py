@@ -8,7 +8,7 @@ from pathlib import Path
 PROGRAM = """
 import sys
 from dataclasses import dataclass
-from conclave.base.dataclass_cache import cache_dataclass_methods
+from conclave.command.dataclass_cache import cache_dataclass_methods
 
 compiled = []
 sys.addaudithook(lambda event, details: event == "compile" and compiled.append(str(details[0])))

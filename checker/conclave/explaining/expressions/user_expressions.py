@@ -16,6 +16,9 @@ from typing import Any
 
 from conclave.base.annotations import signature_of
 from conclave.base.errors import Disabled, ModelFault, ModelMistake, UsageError
+from conclave.explaining.expression_limits import evaluate_briefly
+from conclave.explaining.expressions.expression_names import SELF, Qualifier, describe_parameters, outer_names, types_in
+from conclave.explaining.expressions.shortening import is_huge, magnitude, shortened, shortened_items, with_magnitudes
 from conclave.language.classes.model_state import sent_messages
 from conclave.language.data.data_types import UnionType
 from conclave.language.data.read_tracking import locations_read
@@ -25,11 +28,8 @@ from conclave.language.instants import is_reading, with_readable_instants
 from conclave.language.model import Model, State
 from conclave.language.network import NetworkView
 from conclave.language.timers import has_instants
-from conclave.semantics.interpreter.expression_limits import evaluate_briefly
-from conclave.semantics.interpreter.expression_names import SELF, Qualifier, describe_parameters, outer_names, types_in
 from conclave.semantics.interpreter.instrumented import instrumentation
 from conclave.semantics.interpreter.interpreter import as_model_error
-from conclave.semantics.interpreter.shortening import is_huge, magnitude, shortened, shortened_items, with_magnitudes
 from conclave.semantics.interpreter.subject import Traits
 
 _FILE = "<expression>"
