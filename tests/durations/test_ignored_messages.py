@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
 from functools import cache
 from random import Random
 from typing import Any
@@ -13,13 +12,10 @@ from conclave import check
 from conclave.base.thresholds import LOW_THRESHOLDS
 from conclave.checking.adapters.explorer.engine import ExplorerEngine
 from conclave.checking.run_engine import run_engine
-from conclave.engines.bdd.forking import iterate_apart
-from conclave.engines.confluence.ignored_messages import find_ignored
 from conclave.engines.search.exploration import Exploration, compile_for_search, explore
-from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.results.verdict import Outcome, Run
 from tests.durations.election_files import FOLDER, parsed
-from tests.durations.ignored_messages import MEMORY, drops_messages, request_for
+from tests.durations.ignored_messages import drops_messages, reduced_system, request_for
 from tests.editing import edited
 from tests.random_cases import large, middle
 from tests.random_models import RandomModel
@@ -138,11 +134,6 @@ def election(rng: Random) -> RandomModel:
         forgotten=rng.choice([0, 0, 1]),
     )
     return RandomModel(source, ())
-
-
-def reduced_system(system: Any) -> Any:
-    proof = find_ignored(system, timing_of(system.model), MEMORY, wants_idle=True)
-    return replace(system, ignored=tuple(iterate_apart("proof", filter(None, proof))))
 
 
 @cache

@@ -4,6 +4,7 @@ import contextlib
 
 import pytest
 
+from tests.systems.programs.jobs import Jobs
 from tests.systems.programs.one_process import Cases, functions
 
 pytestmark = pytest.mark.soundness
@@ -43,3 +44,15 @@ def test_the_result_is_the_real_one(cases, tmp_path, number):
     with contextlib.chdir(tmp_path):
         real = namespace[f"case_{number}"]()
     assert cases.outcomes(number) == {repr(real)}
+
+
+def test_a_submodule_has_its_effects_in_each_process_that_imports_it(tmp_path):
+    """The processes share the library, so from the second one on, its package has the submodule already."""
+    package = tmp_path / "site-packages" / "tuning"
+    package.mkdir(parents=True)
+    (package / "__init__.py").touch()
+    (package / "patient.py").write_text("import socket\nsocket.setdefaulttimeout(7)")
+    head = f"import socket, sys\nsys.path.append({str(package.parent)!r})\n"
+    source = f"{head}from tuning import patient\nresult = socket.getdefaulttimeout()"
+    jobs = Jobs(tmp_path)
+    assert [jobs.run(source), jobs.run(source)] == [7, 7]
