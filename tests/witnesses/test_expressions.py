@@ -12,9 +12,7 @@ EXPRESSIONS = [
     "sum((u, self.x - 7) in self.wide for u in (1, 2))",
     "sum((self.x + u, v) in self.wide for u in (-2, 7) for v in (1, 7))",
     "(self.x + 3 in self.s) + 2 * (self.x - 3 in self.s)",
-    # Only one side of a comparison is a choice between values of different shapes.
-    "((self.x,) if self.flag else (1, self.x)) < (1, 2)",
-    "(1, 2) <= ((self.x,) if self.flag else (1, self.x))",
+    "((self.maybe, 1) in self.wide) + 2 * ((3, self.maybe) in self.wide) + 4 * (self.maybe in self.s)",
 ]
 
 

@@ -46,13 +46,14 @@ def test_the_result_is_the_real_one(cases, tmp_path, number):
     assert cases.outcomes(number) == {repr(real)}
 
 
-def test_a_submodule_has_its_effects_in_each_process_that_imports_it(tmp_path):
+def test_a_submodule_sees_the_settings_of_each_process_that_imports_it(tmp_path):
     """The processes share the library, so from the second one on, its package has the submodule already."""
     package = tmp_path / "site-packages" / "tuning"
     package.mkdir(parents=True)
     (package / "__init__.py").touch()
-    (package / "patient.py").write_text("import socket\nsocket.setdefaulttimeout(7)")
-    head = f"import socket, sys\nsys.path.append({str(package.parent)!r})\n"
-    source = f"{head}from tuning import patient\nresult = socket.getdefaulttimeout()"
+    (package / "lease.py").write_text("import os\nseconds = os.environ.get('LEASE')")
+    head = f"import os, sys\nsys.path.append({str(package.parent)!r})\n"
+    reading = "from tuning import lease\nresult = lease.seconds"
     jobs = Jobs(tmp_path)
-    assert [jobs.run(source), jobs.run(source)] == [7, 7]
+    assert jobs.run(head + reading) is None
+    assert jobs.run(f"{head}os.environ['LEASE'] = '7'\n{reading}") == "7"
