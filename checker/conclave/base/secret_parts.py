@@ -34,6 +34,8 @@ _URL = rf"""(?x)
     (?P<parameters> [^\s"]* )
 """
 """The scheme may be missing, and a password may have characters that should have been escaped."""
+_TOKEN = r"[A-Za-z\d]{12,}"
+"""Unless it is a name, such a run is secret by itself, wherever a program may cut the value."""
 _MIN_INFIX = 8
 
 
@@ -57,6 +59,7 @@ def may_be_shown(name: str, value: str) -> bool:
 def secret_parts(name: str, value: str) -> Iterator[Secret]:
     """Yield the secrets in the URLs, the settings and the lines of a variable's value."""
     yield from secrets_in_urls(value)
+    yield from (secret(run) for run in re.findall(_TOKEN, unquote(value)) if not re.fullmatch(_NAME, run))
 
     parts = [line.strip() for line in value.splitlines()]
     parts += re.findall(r"^[\w.-]+:(?!//)([^\s:]+)$", value)  # user:password
