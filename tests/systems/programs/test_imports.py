@@ -540,6 +540,8 @@ _AMBIENT = {
     "thread": (_IN_THREAD, "seen = threading.get_ident() == settings.MAIN"),
     "signal": ("signal.signal(10, signal.SIG_IGN)", "seen = int(signal.getsignal(10))"),
     "collector": ("gc.disable()", "seen = gc.isenabled()"),
+    "directory": ("os.chdir('/')", "seen = os.getcwd() == '/'"),
+    "umask": ("os.umask(0o77)", "seen = os.umask(0); os.umask(seen)"),
     "zone": ("os.environ['TZ'] = 'AAA-3'; time.tzset()", "seen = time.localtime(0).tm_hour"),
 }
 _AMBIENT_MODULES = "import contextvars, decimal, gc, os, platform, settings, signal, threading, time\n"

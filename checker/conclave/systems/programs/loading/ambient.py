@@ -16,12 +16,12 @@ from greenlet import getcurrent
 
 from conclave.base.errors import ModelMistake
 from conclave.language.diagnostics.import_draws import is_stdlib
-from conclave.systems.programs.loading.at_import import ImportMachine
+from conclave.systems.programs.loading.at_import import ImportMachine, InstalledFiles
 from conclave.systems.programs.machine import threads
 from conclave.systems.programs.machine.scheduler import MAIN_THREAD, Impure, Machine
 
 type Readings = dict[str, object]
-"""The value of each setting that an import has read: a field of the machine, or one of the following."""
+"""The value of each setting that an import has read: a field of the machine or its files, or one of the following."""
 _DECIMAL = "decimal context"
 _THREAD = "thread"
 _HOST = "name of the host"
@@ -35,6 +35,7 @@ _NO_SETTINGS = frozenset(
     )
 )
 """The fields of a machine that tell an import nothing about its process. Each other one counts."""
+_FILE_SETTINGS = ("directory", "umask")
 _ASKING_FOR_THREAD = (threads.get_ident, threads.Local.__getattribute__, threads.Local.__setattr__)
 _ASKING_CODES = frozenset(id(function.__code__) for function in _ASKING_FOR_THREAD)
 _DECIMAL_FIELDS = ("prec", "rounding", "Emin", "Emax", "capitals", "clamp", "traps")
@@ -56,14 +57,11 @@ class DecimalDefaults:
             raise ModelMistake(problem, "change decimal.getcontext() instead", None)
 
 
-class WatchedMachine(ImportMachine):
-    """Tells ``note`` of each setting that is read."""
+class _Watched:
+    """Tells ``_note`` of each read of a field in ``_first``, which has their values before the import."""
 
-    def __init__(self, directories: list[str], note: Callable[[str, object], None]) -> None:
-        super().__init__(directories)
-        fresh = vars(Machine(None, self.world))
-        self._note = note
-        self._first: Readings = {name: value for name, value in fresh.items() if name not in _NO_SETTINGS}
+    _note: Callable[[str, object], None]
+    _first: Readings
 
     def __getattribute__(self, name: str) -> Any:
         fields = object.__getattribute__(self, "__dict__")
@@ -73,6 +71,27 @@ class WatchedMachine(ImportMachine):
 
     def has_changed(self) -> bool:
         return any(vars(self)[name] != value for name, value in self._first.items())
+
+
+class _WatchedFiles(_Watched, InstalledFiles):
+    def __init__(self, directories: list[str], note: Callable[[str, object], None]) -> None:
+        super().__init__(directories)
+        self._note = note
+        self._first = {name: getattr(self, name) for name in _FILE_SETTINGS}
+
+
+class WatchedMachine(_Watched, ImportMachine):
+    """Tells ``note`` of each setting that is read."""
+
+    def __init__(self, directories: list[str], note: Callable[[str, object], None]) -> None:
+        super().__init__(directories)
+        fresh = vars(Machine(None, self.world))
+        self._note = note
+        self._first = {name: value for name, value in fresh.items() if name not in _NO_SETTINGS}
+        self.installed: _WatchedFiles = _WatchedFiles(directories, note)
+
+    def has_changed(self) -> bool:
+        return super().has_changed() or self.installed.has_changed()
 
 
 @contextmanager
@@ -122,4 +141,4 @@ def _setting(name: str, machine: Machine) -> object:
         return machine.process.me
     if name == _THREAD:
         return MAIN_THREAD if machine.running is None else machine.running.ident
-    return getattr(machine, name)
+    return getattr(machine.process.files if name in _FILE_SETTINGS else machine, name)

@@ -55,10 +55,10 @@ class ImportMachine(Machine):
 
     def __init__(self, directories: list[str]) -> None:
         super().__init__(None, World({"last_tick": 0, "tick_ms": 0, "fresh_values": 1}))
-        self.installed = _InstalledFiles(directories)
+        self.installed = InstalledFiles(directories)
 
 
-class _InstalledFiles(FileSystem):
+class InstalledFiles(FileSystem):
     """Installed files, which are the same for all processes. Libraries read their data and their versions there."""
 
     def __init__(self, directories: list[str]) -> None:

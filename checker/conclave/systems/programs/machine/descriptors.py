@@ -117,10 +117,10 @@ def place_of(path: Any, dir_fd: int | None = None, follows: bool = True) -> Plac
     if not text:
         raise os_error(errno.ENOENT)
 
-    start = system().directory
-    if dir_fd is not None and not text.startswith("/"):
-        start = system().call(opened(dir_fd).place, "path_of")
-    return system().locate(posixpath.join(start, text), follows)
+    if not text.startswith("/"):
+        start = system().directory if dir_fd is None else system().call(opened(dir_fd).place, "path_of")
+        text = posixpath.join(start, text)
+    return system().locate(text, follows)
 
 
 class Naming:
