@@ -23,6 +23,13 @@ class Ring(set): pass
 def ring(names): return [*Ring(names)]
 def changed(old, new): return [*(new.keys() - old.keys())]
 def lowered(names): return sorted(frozenset(name.lower() for name in names))
+def made(names, make=set): return list(make(names))
+def rows(texts): return [[*row] for row in map(set, texts)]
+def taken(other): return type(other)("ab").pop()
+def merged():
+    groups = collections.defaultdict(set)
+    groups[0] |= {"a", "b"}
+    return ",".join(groups[0])
 """
 TOP = """
 import ast, collections, copy, dataclasses, functools, heapq, itertools, json, marshal, operator, pickle, sys
@@ -31,6 +38,16 @@ import library
 CONSTANT = frozenset("ab")
 class Peers(set):
     def take(self): return super().pop()
+class Walked(set):
+    def __iter__(self): return set.__iter__(self)
+@dataclasses.dataclass(frozen=True)
+class Candidate:
+    name: str
+    rank: int
+    def __lt__(self, other): return self.rank < other.rank
+class Store:
+    def __init__(self): self.keys = []
+    def get(self, key): self.keys.append(key)
 @dataclasses.dataclass
 class Box:
     names: set = dataclasses.field(default_factory=set)
@@ -53,6 +70,12 @@ ORDERED = [
     "table = {}; table |= {('a', 1), ('b', 2)}; return table",
     "return sorted(min({frozenset('a'), frozenset('b')}))",
     "seen = []; {seen.append(name) for name in {'a', 'b'}}; return seen",
+    "return min({Candidate('a', 1), Candidate('b', 1)})",
+    "return sorted({(0, Candidate('a', 1)), (0, Candidate('b', 1))})",
+    "store = Store(); {store.get(name) for name in CONSTANT}; return store.keys",
+    "stores = [Store()]; {stores[0].get(name) for name in CONSTANT}; return stores[0].keys",
+    "counts = collections.defaultdict(int); {counts[name] for name in CONSTANT}; return [*counts]",
+    "free = iter([1]); return {(name, slot) for name in CONSTANT for slot in free}",
     # Texts and bytes
     "return f'{CONSTANT}'",
     "return '%s' % {'a', 'b'}",
@@ -67,6 +90,7 @@ ORDERED = [
     "return next(frozenset.__iter__(CONSTANT))",
     "return Peers('ab').take()",
     "return repr(Peers('ab'))",
+    "return [*Walked('ab')]",
     # Where sets come from
     "return repr([{'a': 1, 'b': 2}.keys() - []])",
     "names = dict.fromkeys('abc').keys(); names -= {'c'}; return repr(names)",
@@ -86,6 +110,10 @@ ORDERED = [
     "return library.changed({}, {'a': 1, 'b': 2})",
     "return library.grouped('ab')",
     "return library.ring('ab')",
+    "return library.made('ab')",
+    "return library.rows(['ab'])",
+    "return library.taken({1})",
+    "return library.merged()",
     "import ordering; return ordering.ORDER",
 ]
 BLIND = [
@@ -97,6 +125,9 @@ BLIND = [
     "s = {'a', 'b'}; return copy.copy(s) == copy.deepcopy(s), {frozenset(s): 1}[CONSTANT]",
     "s = {'a', 'b'}; return type(s) is set, s.__class__, type(CONSTANT), isinstance(s, set), type(Peers(s) | s)",
     "return type(copy.copy(Peers('ab'))).__name__, set(), frozenset(), Peers(), {'a'}, list({8, 0})",
+    "s = {Candidate('a', 2), Candidate('b', 1)}; return min(s), max(s), sorted(s)",
+    "terms = {'a': 1, 'b': 1}; return {terms[name] + terms.get(name[0]) for name in CONSTANT}",
+    "from marshal import dumps, loads; return loads(dumps({1}))",
     "print({'a', 'b'}, f'{CONSTANT}', end='')",
     "import logging; logging.warning('%s, %r', {'a', 'b'}, CONSTANT)",
     "try: CONSTANT[0]\nexcept TypeError as error: return str(error)",

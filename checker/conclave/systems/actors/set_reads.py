@@ -4,6 +4,8 @@ Each read of such a set is a choice, unless it is listed here as one for which t
 """
 
 import ast
+import builtins
+from collections.abc import Iterator
 from types import CodeType, ModuleType
 from typing import Any
 
@@ -16,6 +18,7 @@ from conclave.systems.actors.observed_sets import (
     plain,
     unobserved,
     unordered,
+    unordered_in_loop,
 )
 from conclave.systems.actors.rewriting import HIDDEN, rewrite, without_hold
 
@@ -33,6 +36,14 @@ _PURE_METHODS = frozenset(
 _ORDERED_METHODS = ("pop", "__iter__", "__reduce__", "__repr__")
 _SET_OPERATORS = (ast.BitAnd, ast.BitOr, ast.BitXor, ast.Sub)
 _FILLING_METHODS = ("add", "update")
+_READING_METHODS = ("extend", "fromkeys", "join")
+_BLIND_BUILTINS = """
+all any bool callable delattr float frozenset getattr hasattr hash id int isinstance issubclass len ord range set
+setattr sum super type
+"""
+_READING_BUILTINS = frozenset(name for name in vars(builtins) if name.islower()) - frozenset(_BLIND_BUILTINS.split())
+_READERS = _READING_BUILTINS | {HIDDEN + helper for helper in ("feed", "feed_lazy", "loop")}
+_LOOPS = frozenset((ast.For, ast.comprehension))
 _MAKERS = frozenset((ast.BinOp, ast.Call, ast.Set, ast.SetComp))
 _LEAVES = frozenset((ast.Constant, ast.Name))
 _SKIPPED_FIELDS = frozenset(("annotation", "returns", "ctx", "op", "pattern"))
@@ -73,10 +84,35 @@ def spare_blind_reads(node: ast.AST, is_own: bool) -> None:
 
 
 def _spare_loops(comprehension: _Comprehension) -> None:
-    if _is_pure(comprehension):
-        for clause in comprehension.generators:
-            if _may_be_set(clause.iter):
-                clause.iter = hidden_call("unordered", clause.iter, clause.iter)
+    paths = list(_containers(comprehension))
+    if None in paths or not _is_pure(comprehension):
+        return
+    for clause in comprehension.generators:
+        if _may_be_set(clause.iter):
+            constants = (ast.copy_location(ast.Constant(path), clause.iter) for path in paths)
+            clause.iter = hidden_call("unordered_in_loop", clause.iter, clause.iter, *constants)
+
+
+def _containers(comprehension: _Comprehension) -> Iterator[str | None]:
+    """Yield the paths into which the rounds look. It may be a client or a ``defaultdict``; None if it has no path."""
+    first, *others = comprehension.generators
+    targets = walk_code([clause.target for clause in comprehension.generators])
+    own = {node.id for node in targets if isinstance(node, ast.Name)}
+    for node in walk_code([comprehension.elt, *first.ifs, *others]):
+        match node:
+            case ast.Call(ast.Attribute(owner, "get")):
+                path = _path(owner)
+                yield None if path is None or path.partition(".")[0] in own else path
+            case ast.Subscript(owner) | ast.comprehension(_, owner):
+                if (path := _path(owner)) is not None and path.partition(".")[0] not in own:
+                    yield path
+
+
+def _path(node: ast.expr) -> str | None:
+    if isinstance(node, ast.Attribute):
+        owner = _path(node.value)
+        return owner and f"{owner}.{node.attr}"
+    return node.id if isinstance(node, ast.Name) else None
 
 
 def _may_be_set(value: ast.expr) -> bool:
@@ -98,7 +134,7 @@ def _is_pure(comprehension: _Comprehension) -> bool:
 
 
 def observe_sets(tree: ast.mod, is_own: bool) -> None:
-    """Observe each set that a module makes; in the user's own code, each that it gets from anywhere.
+    """Observe each set that a module makes or loops over; in the user's own code, each that it gets from anywhere.
 
     This comes after ``rewrite``, which would take the new calls for waits.
     """
@@ -113,7 +149,7 @@ def observe_sets(tree: ast.mod, is_own: bool) -> None:
             elif isinstance(value, ast.AST) and field not in _SKIPPED_FIELDS:
                 if type(value) not in _LEAVES:
                     nodes.append(value)
-                if is_own or type(value) in _MAKERS or getattr(node, "attr", "") in _FILLING_METHODS:
+                if is_own or type(value) in _MAKERS or _is_read(node, field):
                     setattr(node, field, _observed(value, node, field, is_own))
 
 
@@ -124,9 +160,22 @@ def _observed(node: Any, parent: ast.AST, field: str, is_own: bool) -> Any:
     return hidden_call(helper, node, node)
 
 
+def _is_read(parent: Any, field: str) -> bool:
+    """Return whether a field may be filled or read as a set. Compiled code makes sets, too, as ``map`` does."""
+    cls = type(parent)
+    if cls is ast.Attribute:
+        return parent.attr in _FILLING_METHODS or parent.attr == "pop"
+    if cls is ast.Call and field == "args":
+        function = without_hold(parent.func)
+        return getattr(function, "id", "") in _READERS or getattr(function, "attr", "") in _READING_METHODS
+    if cls is ast.Starred:
+        return type(parent.ctx) is ast.Load
+    return cls is ast.YieldFrom or (cls in _LOOPS and field == "iter")
+
+
 def _helper_in_library(node: Any, parent: ast.AST, field: str) -> str | None:
-    if type(parent) is ast.Attribute and parent.attr in _FILLING_METHODS:  # as for a set of a ``defaultdict``
-        return "observed"
+    if _is_read(parent, field) and _may_be_set(node) and not _is_hidden(without_hold(node)):
+        return "observed_owner" if type(parent) is ast.Attribute else "observed"
     match node:
         case ast.Set() | ast.SetComp():
             return "observed"
@@ -191,6 +240,9 @@ def _has_helpers(namespace: dict[str, Any]) -> bool:
 
 SET_HELPERS: dict[str, Any] = {
     HIDDEN + helper.__name__: helper
-    for helper in (observed, observed_owner, observed_result, observed_source, plain, unobserved, unordered)
+    for helper in (
+        *(observed, observed_owner, observed_result, observed_source),
+        *(plain, unobserved, unordered, unordered_in_loop),
+    )
 }
 """Built-in names of the rewritten code. ``observed_result`` counts references, so nothing may wrap it."""

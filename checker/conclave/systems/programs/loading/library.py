@@ -7,6 +7,7 @@ names, and each of its functions is refused when it is called.
 from __future__ import annotations
 
 import errno
+import marshal
 import os
 import signal
 import sys
@@ -18,6 +19,7 @@ from typing import Any
 
 from conclave.base.annotations import ANNOTATION_READERS
 from conclave.language.diagnostics.import_draws import is_stdlib
+from conclave.systems.actors.observed_sets import unobserved
 from conclave.systems.actors.rewriting import HIDDEN
 from conclave.systems.programs import departures
 from conclave.systems.programs.drivers import hooks as drivers
@@ -353,6 +355,10 @@ REPLACED: dict[str, dict[str, Any]] = {
     "ctypes.util": {"find_library": lambda name: f"lib{name}.so"},
     "gc": finalizers.GC,
     "itertools": {"count": _Count, "cycle": _Cycle},
+    "marshal": {
+        "dump": lambda value, /, *arguments, **options: marshal.dump(unobserved(value), *arguments, **options),
+        "dumps": lambda value, /, *arguments, **options: marshal.dumps(unobserved(value), *arguments, **options),
+    },
     "psutil": {"pid_exists": pids.pid_exists},
     "ssl": SSL,
     "sys": {
