@@ -117,6 +117,13 @@ def test_an_invariant_is_guarded(tmp_path, without_monitor, targets):
         check(file, properties="tidy", n=2)
 
 
+def test_an_actor_prints_nothing_into_a_file_that_its_import_has_opened(tmp_path, targets, monkeypatch):
+    with open(targets["file"], "a") as file:
+        monkeypatch.setattr(sys, "journal", file, raising=False)
+        actor = written(tmp_path, "print('leads', file=sys.journal, flush=True)\nself.leader = 0", top="import sys")
+        assert check(actor, properties="uniqueness", n=2).holds
+
+
 def test_the_checker_still_writes_bytecode_and_its_cache(tmp_path, monkeypatch):
     jobs = Jobs(tmp_path)
     monkeypatch.setattr(sys, "dont_write_bytecode", False)

@@ -6,6 +6,7 @@ This tells the user about behavior that tables cannot represent. It is no defens
 from __future__ import annotations
 
 import _random
+import builtins
 import ctypes
 import gc
 import io
@@ -300,13 +301,26 @@ def capture_output() -> Iterator[io.StringIO]:
             line = f"{message} {arguments}"
         text.write(f"{logging.getLevelName(level)} {line}\n")
 
+    def show(*values: Any, file: Any = None, **options: Any) -> None:
+        """Stands for ``print``, whose writes to an open file neither guard sees."""
+        is_kept_from_file = _is_real_file(file) and not is_checker_file(sys._getframe(1).f_code.co_filename)
+        real_print(*values, file=text if is_kept_from_file else file, **options)
+
+    real_print = print
     originals = sys.stdout, sys.stderr, sys.breakpointhook, logger._log, logger.isEnabledFor, module["basicConfig"]
     replacements = text, text, lambda *_, **__: None, log, lambda self, level: True, lambda **_: None
     try:
         _install(*replacements)
+        vars(builtins)["print"] = show
         yield text
     finally:
+        vars(builtins)["print"] = real_print
         _install(*originals)
+
+
+def _is_real_file(file: Any) -> bool:
+    buffer = getattr(file, "buffer", None)
+    return type(getattr(buffer, "raw", buffer)) is io.FileIO and file not in (sys.__stdout__, sys.__stderr__)
 
 
 def _install(out: Any, error: Any, breakpoint: Any, log: Any, is_enabled: Any, configure: Any) -> None:
