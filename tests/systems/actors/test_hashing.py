@@ -68,6 +68,8 @@ def checked(folder, body, module=""):
         middle("self.leader = int(first(Peers('ab')) == 'a')", "class Peers(set): pass"),
         middle("self.leader = int(first(NAMES) == 'a' and first({'c', 'd'}) == 'd')", ""),
         ("self.leader = int(ORDER[0] == 'a')", "ORDER = list(NAMES)  # there"),
+        ("self.leader = int(ORDER[0] == 'a')", "import os\nORDER = list(set(os.getenv('NO_PEERS', 'ab')))  # there"),
+        ("self.leader = int(best() == 'a')", "import functools\nbest = functools.cache(lambda: first(NAMES))"),
         middle("self.leader = RANKS['a']", "RANKS = {}\nfor k, x in enumerate(NAMES):  # there\n    RANKS[x] = k"),
         middle("self.leader = int(Settings.best == 'a')", "class Settings:\n    best, _ = NAMES  # there"),
     ],

@@ -37,6 +37,7 @@ from conclave.systems.actors.snapshot import Snapshot
 _ALL_ORDERS = 4
 """Up to this many members, each order is tried. Of more, each member comes first once, and last once."""
 _hash = hash
+_CACHED = type(lru_cache(len))
 
 
 class _Order(NamedTuple):
@@ -134,6 +135,8 @@ class _Observer:
     def __init__(self, codes: Iterable[CodeType], namespaces: Iterable[dict[str, Any]]) -> None:
         self._namespaces = list(namespaces)
         self._variants: list[_Variants] = []
+        self._caches: list[Any] = []
+        """Cached functions. With a result from an earlier call, they would not read their sets again."""
         self._codes = list(codes)
         self._files = {code.co_filename for code in self._codes}
         self._thread = threading.get_ident()
@@ -148,6 +151,8 @@ class _Observer:
         """The last place at which one of them was read."""
         self.last_sets: dict[str, int] = {}
         """The sets that the last step has read, each with the count of its orders."""
+        for cached in self._caches:
+            cached.cache_clear()
         for owner, name, values, read_at in self._variants:
             _assign(owner, name, values[0 if order.only else order.number % len(values)])
             self.orders = max(self.orders, len(values))
@@ -160,7 +165,9 @@ class _Observer:
             stack.callback(setattr, builtins, "hash", _hash)
             for name in SET_HELPERS:
                 stack.callback(delattr, builtins, name)
-            for function in (one for one in gc.get_referrers(*self._codes) if type(one) is FunctionType):
+            functions = [one for one in gc.get_referrers(*self._codes) if type(one) is FunctionType]
+            self._caches = [one for one in gc.get_referrers(*functions) if type(one) is _CACHED]
+            for function in functions:
                 stack.callback(setattr, function, "__code__", function.__code__)
                 function.__code__ = _observed(function)
             self._variants = [variants for namespace in self._namespaces for variants in self._variants_in(namespace)]

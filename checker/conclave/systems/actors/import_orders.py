@@ -7,12 +7,13 @@ functions that only compute. A statement that needs anything else fails, and wha
 import ast
 import builtins
 import linecache
+import os
 from collections import deque
 from collections.abc import Iterator
 from copy import deepcopy
 from enum import Enum, EnumType
 from functools import lru_cache
-from types import CodeType, ModuleType
+from types import CodeType, ModuleType, SimpleNamespace
 from typing import Any, NamedTuple
 
 from conclave.base.syntax import walk_code
@@ -50,6 +51,7 @@ def recompute(namespace: dict[str, Any]) -> dict[Constant, Any]:
     """Return the data that the statements of a module compute now."""
     file = namespace.get("__file__") or ""
     module = {name: _copy(value) for name, value in namespace.items() if name[:2] != "__" and _is_safe(value)}
+    module |= {name: _environment() for name, value in namespace.items() if value is os}
     module["__builtins__"] = _BUILTINS
     scopes: dict[str | None, dict[str, Any]] = {None: module}
     for cls, code, written, read in _statements(file, "".join(linecache.getlines(file, namespace))):
@@ -62,6 +64,12 @@ def recompute(namespace: dict[str, Any]) -> dict[Constant, Any]:
 
     found = ((Constant(cls, name), value) for cls, scope in scopes.items() for name, value in scope.items())
     return {constant: value for constant, value in found if _is_data(value)}
+
+
+def _environment() -> SimpleNamespace:
+    """Return what stands for ``os``: a copy of the environment, from which the names of peers often come."""
+    environ = dict(os.environ)
+    return SimpleNamespace(environ=environ, getenv=environ.get)
 
 
 def _is_data(value: Any, depth: int = 8) -> bool:
