@@ -362,7 +362,7 @@ _exact(
     "CPython",
     "twins in Python of functions in C, and hooks that only observe",
     "builtins: id locals exit quit as_number next_round notice_exception operand track_generator track_instances; "
-    "itertools: count cycle; atexit: register unregister; "
+    "itertools: count cycle; marshal: dump dumps; atexit: register unregister; "
     "contextlib: suppress.__exit__; runpy: compile; _interpqueues: _register_heap_types",
 )
 _exact(
