@@ -74,7 +74,9 @@ def function_tree(function: FunctionType) -> ast.FunctionDef | None:
 
 def last_name(node: ast.AST) -> str:
     """Return the name of a variable or of an attribute; nothing for another node."""
-    return node.attr if isinstance(node, ast.Attribute) else node.id if isinstance(node, ast.Name) else ""
+    if isinstance(node, ast.Attribute):
+        return node.attr
+    return node.id if isinstance(node, ast.Name) else ""
 
 
 def names_in_slice(cls: type, observers: Iterable[str], inputs: Mapping[str, Collection[str]]) -> set[str]:

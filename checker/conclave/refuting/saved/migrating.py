@@ -117,13 +117,15 @@ class _Placement:
         """Yield the next step of the file first, then its omission, and then the steps that it lacks."""
         for wanted in self._saved.steps[place.done : place.done + 1]:
             step = wanted
-            done, waited = place.done + 1, 0
+            done = place.done + 1
+            waited = 0
             if wanted.rule == self._wait:
                 left = saved_ticks(self._model, wanted) - place.waited
                 ticks = possible_ticks(self._interpreter, place.state, left) or left
                 step = self._wait_of(ticks)
                 if ticks < left:
-                    done, waited = place.done, place.waited + ticks
+                    done = place.done
+                    waited = place.waited + ticks
             follower.state = place.state
             if all(map(follower.take, follower.in_ticks(step, 1))):
                 yield [step], _Place(follower.state, done, waited)

@@ -120,9 +120,10 @@ def _install() -> None:
     sys.addaudithook(_audit)
 
 
-def _audit(event: str, arguments: tuple[Any, ...]) -> None:
-    if event not in _ALLOWED and _state.guard is not None:
-        _state.guard.judge(event, arguments, sys._getframe(1))
+def _audit(event: str, arguments: tuple[Any, ...], allowed: frozenset[str] = _ALLOWED, state: _State = _state) -> None:
+    """The defaults outlast the globals of this module, which Python clears at its exit while events still come."""
+    if event not in allowed and state.guard is not None:
+        state.guard.judge(event, arguments, sys._getframe(1))
 
 
 def _is_harmless(event: str, arguments: tuple[Any, ...]) -> bool:

@@ -100,7 +100,8 @@ class LazyImports:
         name, _, member = label.replace("/", ".").partition(":")
         machine = current()
         before = machine.lazy_import, machine.is_quiet
-        machine.lazy_import, machine.is_quiet = name, False
+        machine.lazy_import = name
+        machine.is_quiet = False
         try:
             return self._import(name, member)
         finally:

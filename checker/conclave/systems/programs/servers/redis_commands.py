@@ -215,7 +215,8 @@ class _Client(FakeSocket):
     @contextmanager
     def _as_version(self, *version: int) -> Iterator[None]:
         """fakeredis hides the commands of later versions. For all commands, a later version would change replies."""
-        before, self._server.version = self._server.version, version
+        before = self._server.version
+        self._server.version = version
         try:
             yield
         finally:
@@ -232,7 +233,8 @@ class _Client(FakeSocket):
 
         kind, operand = comparisons[-1]
         if any(other != kind for other, _ in comparisons) or {b"NX", b"XX"} & {*map(bytes.upper, options)}:
-            self.refused, self.remedy = "SET with several conditions", "give one, as versions of Redis differ in this"
+            self.refused = "SET with several conditions"
+            self.remedy = "give one, as versions of Redis differ in this"
             return None
         if key not in self._db:
             return set_with() if kind.endswith(b"NE") else set_with(b"XX")
@@ -246,14 +248,16 @@ class _Client(FakeSocket):
                 if b"GET" in map(bytes.upper, options):  # Redis sends two replies
                     self.refused = "SET with GET and a malformed digest"
                 return SimpleError(DIGEST_INVALID_LENGTH_MSG)
-            current, operand = self._digest(current), operand.lower()
+            current = self._digest(current)
+            operand = operand.lower()
         return set_with() if (current == operand) == kind.endswith(b"EQ") else set_with(b"NX")
 
     def _digest(self, value: bytes) -> bytes:
         try:
             return super()._digest(value)
         except SimpleError:  # an error would reach the program's handler
-            self.refused, self.remedy = "digests without the package xxhash", "pip install xxhash"
+            self.refused = "digests without the package xxhash"
+            self.remedy = "pip install xxhash"
             return b""
 
     def _invalid_expire_in(self, name: str, when: int, unit_ms: int, relative: bool) -> str | None:
@@ -290,7 +294,8 @@ class _Client(FakeSocket):
 
 def _split_comparisons(options: list[bytes]) -> tuple[list[tuple[bytes, bytes]], list[bytes]]:
     """Return the comparisons among the options of ``SET``, each with its operand, and the other options."""
-    comparisons, others = [], []
+    comparisons: list[tuple[bytes, bytes]] = []
+    others: list[bytes] = []
     words = iter(options)
     for word in words:
         if word.upper() in _COMPARISONS and (operand := next(words, None)) is not None:
