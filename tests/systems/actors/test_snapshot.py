@@ -20,6 +20,7 @@ from types import CellType, MappingProxyType, MethodType, SimpleNamespace
 import pytest
 
 from conclave import Actor, check
+from conclave.systems.actors.frames import UnreadableState
 from conclave.systems.actors.snapshot import CONTENTS, Snapshot, layout
 
 pytestmark = pytest.mark.soundness
@@ -61,10 +62,12 @@ def after(value, action, times):
 
 
 def counts(start):
-    for step in (0, 1):  # noqa: UP028, the loop's iterator is the point
-        yield step
+    yield
     yield start
-    yield start
+
+
+def delegates():
+    yield from (0, 0)
 
 
 class Pause:
@@ -164,8 +167,8 @@ PARTS = {
     "list of an iterator": lambda k: iter([k]),
     "count": itertools.count,
     "variable of a generator": lambda k: after(counts(k), next, 1),
-    "loop of a generator": lambda k: after(counts(0), next, 1 + k),
-    "line of a generator": lambda k: after(counts(0), next, 3 + k),
+    "yield from": lambda k: after(delegates(), next, 1 + k),
+    "line of a generator": lambda k: after(counts(0), next, 1 + k),
     "coroutine": lambda k: after(waits(k), resume, 1),
     "asynchronous generator": lambda k: after(produces(k), lambda one: resume(anext(one)), 1),
     "weak reference": lambda k: weakref.ref(FUNCTIONS[k]),
@@ -200,6 +203,13 @@ def test_each_part_is_state(is_ordered):
 
     assert [name for name, build in PARTS.items() if snapshot(build(0)) == snapshot(build(1))] == []
     assert [name for name, build in PARTS.items() if snapshot(build(0)) != snapshot(build(0))] == []
+
+
+def test_the_position_of_a_loop_is_state_or_is_refused():
+    """Python 3.15 hides it."""
+    first, second = (after((0 for _ in (0, 0)), next, times) for times in (1, 2))
+    with suppress(UnreadableState):
+        assert Snapshot({}).freeze(first) != Snapshot({}).freeze(second)
 
 
 def test_each_class_with_a_reader_of_its_own_is_tried():
