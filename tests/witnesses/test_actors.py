@@ -3,6 +3,7 @@
 import pytest
 
 from conclave import Actor, check
+from tests.systems.actors.written_actors import written
 from tests.systems.programs.program_files import write_program
 from tests.witnesses.marks import marks
 
@@ -50,3 +51,12 @@ def test_an_invariant_reads_the_globals_of_its_own_process(tmp_path):
     members = "@invariant\ndef is_calm(self): return not alarms"
     path = write_program(tmp_path, "alarms.append(1)\ntime.sleep(1)", "alarms = []", members)
     assert check(path, n=1, properties="is calm").verdict("is calm").sign == "✗"
+
+
+PLAN = "def plan():\n    yield from (0, 0, 0, 1)\n"
+"""Only a position tells its states apart, which Python 3.15 keeps in no iterator."""
+
+
+def test_an_actor_gets_to_the_end_of_a_yield_from(tmp_path):
+    path = written(tmp_path, "if next(self.plan, 0):\n    self.leader = self.me", start="self.plan = plan()", top=PLAN)
+    assert marks(path, "uniqueness", n=2) == "✗"

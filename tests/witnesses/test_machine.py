@@ -24,13 +24,20 @@ BODIES = {
         os.rename("old", "new")
         return os.path.exists("old/lock"), os.path.exists("new/lock")
     """,
+    "the end of a yield from": """
+        def plan():
+            yield from (0, 0, 0)
+        for _ in plan():
+            time.sleep(0.001)
+        return "done"
+    """,
     "the kind of a socket": """
         with socket.socket() as stream, socket.socket(type=socket.SOCK_DGRAM) as datagrams:
             options = socket.SO_TYPE, socket.SO_PROTOCOL, socket.SO_DOMAIN
             return [one.getsockopt(socket.SOL_SOCKET, option) for one in (stream, datagrams) for option in options]
     """,
 }
-SOURCE = f"import os, socket\n{functions(BODIES.values())}"
+SOURCE = f"import os, socket, time\n{functions(BODIES.values())}"
 
 
 @pytest.fixture(scope="module")

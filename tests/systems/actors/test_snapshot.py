@@ -66,8 +66,8 @@ def counts(start):
     yield start
 
 
-def delegates():
-    yield from (0, 0)
+def delegates(items):
+    yield from items
 
 
 class Pause:
@@ -167,7 +167,6 @@ PARTS = {
     "list of an iterator": lambda k: iter([k]),
     "count": itertools.count,
     "variable of a generator": lambda k: after(counts(k), next, 1),
-    "yield from": lambda k: after(delegates(), next, 1 + k),
     "line of a generator": lambda k: after(counts(0), next, 1 + k),
     "coroutine": lambda k: after(waits(k), resume, 1),
     "asynchronous generator": lambda k: after(produces(k), lambda one: resume(anext(one)), 1),
@@ -205,9 +204,11 @@ def test_each_part_is_state(is_ordered):
     assert [name for name, build in PARTS.items() if snapshot(build(0)) != snapshot(build(0))] == []
 
 
-def test_the_position_of_a_loop_is_state_or_is_refused():
+@pytest.mark.parametrize("items", [(0, 0), [0, 0], "aa", b"aa", {0: 0, 1: 0}.values()])
+@pytest.mark.parametrize("generator", [delegates, lambda items: (0 for _ in items)], ids=["yield from", "for"])
+def test_the_position_in_a_sequence_is_state_or_is_refused(generator, items):
     """Python 3.15 hides it."""
-    first, second = (after((0 for _ in (0, 0)), next, times) for times in (1, 2))
+    first, second = (after(generator(items), next, times) for times in (1, 2))
     with suppress(UnreadableState):
         assert Snapshot({}).freeze(first) != Snapshot({}).freeze(second)
 

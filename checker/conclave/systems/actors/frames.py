@@ -15,9 +15,9 @@ import gc
 import inspect
 import linecache
 import sys
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from functools import cache, lru_cache
-from types import CodeType, FrameType, FunctionType
+from types import CodeType, CoroutineType, FrameType, FunctionType, GeneratorType
 from typing import Any
 
 from conclave.base.errors import Position
@@ -97,7 +97,18 @@ def suspended_frame(coroutine: Any, frame: FrameType | None) -> tuple[Any, ...]:
         raise UnreadableState("a for loop of another module", Position(code.co_filename, frame.f_lineno, 1))
 
     held = [referent for referent in gc.get_referents(coroutine) if referent is not frame and referent is not variables]
-    return code, frame.f_lasti, tuple(sorted(variables)), tuple(held)
+    return code, frame.f_lasti, tuple(sorted(variables)), tuple(held), delegate_of(coroutine)
+
+
+def delegate_of(generator: Any) -> Any:
+    """Return the iterator of the ``yield from`` at which a generator waits, if any."""
+    if type(generator) is not GeneratorType or generator.gi_running:
+        return None
+    delegate = generator.gi_yieldfrom
+    if delegate is None or isinstance(delegate, Iterator | CoroutineType):
+        return delegate
+    position = Position(generator.gi_code.co_filename, generator.gi_frame.f_lineno, 1)
+    raise UnreadableState(f"a yield from a {type(delegate).__name__} in another module", position)
 
 
 @cache

@@ -336,6 +336,8 @@ class _Scope:
                 node.values = items[1::2]
             case ast.Starred(value, ast.Load()):
                 node.value = self._wrap("feed", self._expression(value))
+            case ast.YieldFrom():
+                node.value = _call("delegate", self._expression(node.value))
             case ast.FormattedValue() | ast.NamedExpr():
                 node.value = self._expression(node.value)
             case ast.Call():
@@ -445,6 +447,11 @@ def _loop(held: list[Any], iterable: Any, begin: Callable[[Any], Any] = iter) ->
     return held[-1]  # type: ignore[no-any-return]
 
 
+def _delegate(iterable: Any) -> Any:
+    """Python 3.15 makes no iterator for ``yield from`` a plain sequence, and hides the position."""
+    return iter(iterable) if type(iterable) in _EAGER else iterable
+
+
 def _enter(held: list[Any], manager: Any) -> Any:
     held.append(_Block(manager))
     return manager
@@ -485,6 +492,7 @@ def _record(held: list[Any], key: Any) -> Any:
 HELPERS: dict[str, Any] = {
     "loop": _loop,
     "aloop": lambda held, iterable: _loop(held, iterable, aiter),
+    "delegate": _delegate,
     "enter": _enter,
     "keep": _keep,
     "caught": _caught,

@@ -42,7 +42,7 @@ all any bool callable delattr float frozenset getattr hasattr hash id int isinst
 setattr sum super type
 """
 _READING_BUILTINS = frozenset(name for name in vars(builtins) if name.islower()) - frozenset(_BLIND_BUILTINS.split())
-_READERS = _READING_BUILTINS | {HIDDEN + helper for helper in ("feed", "feed_lazy", "loop")}
+_READERS = _READING_BUILTINS | {HIDDEN + helper for helper in ("delegate", "feed", "feed_lazy", "loop")}
 _LOOPS = frozenset((ast.For, ast.comprehension))
 _MAKERS = frozenset((ast.BinOp, ast.Call, ast.Set, ast.SetComp))
 _LEAVES = frozenset((ast.Constant, ast.Name))

@@ -26,7 +26,7 @@ from conclave.base.lazy_imports import is_placeholder_type
 from conclave.language.diagnostics.source_positions import is_checker_file
 from conclave.systems.actors import observed_sets, rewriting
 from conclave.systems.actors.formatting import has_type
-from conclave.systems.actors.frames import UnreadableState, place_of, variables_of
+from conclave.systems.actors.frames import UnreadableState, delegate_of, place_of, variables_of
 from conclave.systems.actors.observed_sets import ObservedFrozenset, ObservedSet, is_numeric, stored
 from conclave.systems.actors.rewriting import HIDDEN
 from conclave.systems.actors.snapshot import (
@@ -279,7 +279,7 @@ _PARTS: dict[type, Callable[[Any], Parts]] = {
     types.CellType: lambda value: ("cell", gc.get_referents(value)),
     MethodType: lambda value: ("method", (value.__func__, value.__self__)),
     FrameType: _frame,
-    types.GeneratorType: lambda one: ("generator", (one.gi_frame, None if one.gi_running else one.gi_yieldfrom)),
+    types.GeneratorType: lambda one: ("generator", (one.gi_frame, delegate_of(one))),
     types.CoroutineType: lambda one: ("coroutine", (one.cr_frame, None if one.cr_running else one.cr_await)),
     types.AsyncGeneratorType: lambda value: ("async generator", (value.ag_frame, value.ag_await)),
     _random.Random: lambda value: ("generator of numbers", [marshal.dumps(value.getstate(), _MARSHAL_VERSION)]),
