@@ -1,9 +1,11 @@
 """Each reduction agrees with the exact search, whatever feature a model has, and is at work unless that is listed."""
 
+from contextlib import suppress
 from random import Random
 
 import pytest
 
+from conclave.base.errors import IdleParameter
 from tests.generation.examples import batches
 from tests.reductions.features import FEATURES
 from tests.reductions.reductions import REDUCTIONS
@@ -60,5 +62,8 @@ def test_one_feature(name: str, feature: str) -> None:
 @batches(20, full=500)
 def test_several_features(name: str, seeds: range) -> None:
     allowed = [feature for feature in FEATURES if feature not in TURNED_OFF_BY[name]]
-    drawn = ((Random(seed).sample(allowed, 1 + seed % 3), seed) for seed in seeds)
-    assert sum(REDUCTIONS[name].meets(features, seed) for features, seed in drawn)
+    at_work = 0
+    for seed in seeds:
+        with suppress(IdleParameter):  # the language refuses some faults together
+            at_work += REDUCTIONS[name].meets(Random(seed).sample(allowed, 1 + seed % 3), seed)
+    assert at_work
