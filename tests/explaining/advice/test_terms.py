@@ -44,6 +44,41 @@ def test_the_end_of_a_lease_is_no_term(case):
     assert not proposals(*case)
 
 
+VERSIONS = """
+from conclave import *
+
+class TwoLocks(Election):
+    version = Map(Election.Node, Range(3))
+    upgraded = Map(Election.Node, bool)
+    holder = Map(Range(3), Optional(Election.Node))
+
+    @rule(i=Election.Node)
+    def take(self, i):
+        when(self.holder[self.version[i]] is None)
+        self.holder[self.version[i]] = i
+
+    @{decorator}
+    def upgrade(self, i):
+        when(self.version[i] == 0 and not self.is_leader(i))
+        self.version[i] = 1
+        self.upgraded[i] = {is_noted}
+
+    def is_leader(self, i):
+        return self.holder[self.version[i]] == i
+"""
+
+
+@pytest.mark.parametrize(
+    ("decorator", "is_noted"),
+    [("fault(i=Election.Node)", True), ("rule(i=Election.Node, fair=None)", True), ("rule(i=Election.Node)", False)],
+)
+def test_the_version_of_the_software_is_no_term(decorator, is_noted):
+    cls = load_class(VERSIONS.format(decorator=decorator, is_noted=is_noted))
+    run = check(cls, n=2, properties="uniqueness", engine="explorer")
+    verdict = run.violated["uniqueness"]
+    assert not list(declare_term(run, verdict, verdict.trace))
+
+
 def test_a_term_beside_a_lease_is_proposed():
     (proposal,) = proposals("term_ends", 3, epoch="max(self.epoch.values()) + 1")
     assert "return self.epoch[i]" in proposal

@@ -83,7 +83,7 @@ def test_term_of_is_dropped_if_leaders_can_share_a_term():
 @pytest.mark.filterwarnings("ignore:no two nodes ever have the same term")
 def test_term_of_is_dropped_if_uniqueness_then_holds_vacuously():
     """No two nodes ever have the same number, so it would excuse any two leaders."""
-    body = edited(edited(STALE, "Range(3))", "Range(3), initial=[1, 2])"), "max(self.term.values()) + 1", "i + 1")
+    body = edited(edited(STALE, "Range(3))", "Range(5), initial=[1, 2])"), "max(self.term.values()) + 1", "i + 3")
     assert explore(f"{body}    def term_of(self, i): return self.term[i]\n").verdict("uniqueness").vacuous
     assert not advice_on("term_of", explore(body))
     assert is_term_suggested(explore(body)), "only the trial can have dropped it"

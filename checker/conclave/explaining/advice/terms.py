@@ -8,12 +8,13 @@ from typing import Any, NamedTuple
 from conclave.explaining.advice.suggestion import Suggestion
 from conclave.explaining.advice.views import leaders_in
 from conclave.explaining.shrinking.changes import Change
+from conclave.explaining.why.slicing.wording import own_names
 from conclave.language.data.types import CounterType, IntType, MapType, RecordType, Type
 from conclave.language.election import Election
 from conclave.language.model import State
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.results.verdict import Run, Verdict
-from conclave.semantics.traces.trace import Trace
+from conclave.semantics.traces.trace import Trace, TraceStep
 
 _TERM_NAME = re.compile(r"term|epoch|ballot|round|view|generation|era\b|token|version", re.IGNORECASE)
 _TERM_SAMPLES = 60
@@ -43,7 +44,7 @@ def declare_term(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Sugges
         histories = [[row[i] for row in rows] for i in leaders]
         grows = values != leaders and all(h == sorted(h) and h[0] < h[-1] for h in histories)
         may_be_term = _TERM_NAME.search(place) or grows or isinstance(value_type, CounterType)
-        if may_be_term and 1 < len(set(values)) == len(values):
+        if may_be_term and 1 < len(set(values)) == len(values) and _is_raised_by_algorithm(trace, histories):
             candidates.append(place)
     if not candidates:
         return
@@ -61,6 +62,24 @@ def declare_term(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Sugges
     place = next(iter(named or candidates))
     definition = f"def term_of(self, i): return self.{place}"
     yield Suggestion(Change(definition=definition), f'"{definition}", which allows one leader in each term')
+
+
+def _is_raised_by_algorithm(trace: Trace, histories: Sequence[Sequence[int]]) -> bool:
+    """Return whether the number of some leader rises in a run, and only in steps that do more than to set it.
+
+    A number that the environment chooses, such as the version of a node's software, excuses no second leader.
+    """
+    changes = (zip(trace, pairwise(history), strict=False) for history in histories)
+    raising = [step for step, (old, new) in chain(*changes) if new > old]
+    return bool(raising) and all(_is_part_of_election(trace, step) for step in raising)
+
+
+def _is_part_of_election(trace: Trace, step: TraceStep) -> bool:
+    is_timeout = step.rule.expiry is not None
+    if step.is_fault_of_environment and not is_timeout:
+        return False
+    changed = {change.variable for change in step.changes} & own_names(trace.model)
+    return bool(step.sent or step.received) or ((is_timeout or step.rule.is_fair) and len(changed) > 1)
 
 
 def _steps_near_end(trace: Trace) -> Iterator[_Transition]:
