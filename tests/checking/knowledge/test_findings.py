@@ -231,7 +231,7 @@ class Mine(bully.PlainBully):
         return self.leader[j] is None and super().is_overdue(i, j)
 """
     texts = {one.stored: one.text for one in assumed_knowledge(load_class(source)())}
-    assert texts["reads leader in no_answer"].startswith("no_answer reads leader of other nodes")
+    assert texts["reads leader in no_answer"].startswith("no_answer may read leader of other nodes")
     assert re.fullmatch(r"synchronous: .*, in no_answer \(.*:6\)", texts["reads net in no_answer"])
 
 
@@ -291,7 +291,7 @@ def test_a_new_access_fails_a_suite_unless_that_is_older(tmp_path, monkeypatch, 
     suite.write_text(edited(suite.read_text(), "local.py", "peeks.py"))
     for command in (["check", "peeks.toml"], ["diff", "local.py", "peeks.py", "n=2"]):
         assert main(command) == 1
-        assert "claim reads leads of other nodes" in capsys.readouterr().out
+        assert "claim may read leads of other nodes" in capsys.readouterr().out
     suite.write_text(re.sub('recorded_with = ".*"', 'recorded_with = "0.8.0"', suite.read_text()))
     assert main(["check", "peeks.toml"]) == 0
 
@@ -320,11 +320,15 @@ class Begins(Election):
         ("", "self.reaches(1, 2)", []),
         ("", "self.has_link(1, 2)", []),
         ("", "self.are_linked(0, 1)", []),
-        ("alive = Map(Election.Node, bool, initial=Anything)", "self.alive[1]", ["claim reads alive of other nodes"]),
+        (
+            "alive = Map(Election.Node, bool, initial=Anything)",
+            "self.alive[1]",
+            ["claim may read alive of other nodes"],
+        ),
     ],
 )
 def test_a_fault_with_which_a_run_may_begin_is_no_constant(declaration, condition, briefs):
     begins = load_class(BEGINS_WITH_FAULTS.format(declaration=declaration, condition=condition))
     assert [one.brief for one in assumed_knowledge(begins())] == briefs
     found = assumed_knowledge(begins(links=Topology.ANY))
-    assert [one.brief for one in found] == (briefs or ["claim reads which links work"])
+    assert [one.brief for one in found] == (briefs or ["claim may read which links work"])

@@ -69,4 +69,4 @@ def test_a_new_read_fails_a_suite_unless_that_is_older(tmp_path, monkeypatch, ca
     for version, status in (("0.9.0", 0), ("0.10.0", 1)):
         suite.write_text(re.sub('recorded_with = ".*"', f'recorded_with = "{version}"', recorded))
         assert main(["check", "suite.toml"]) == status
-        assert "is_leader reads flag of other nodes" in " ".join(capsys.readouterr().out.split())
+        assert "is_leader may read flag of other nodes" in " ".join(capsys.readouterr().out.split())

@@ -68,7 +68,9 @@ def test_a_guard_that_is_an_if() -> None:
 
 
 def test_reading_remote_state() -> None:
-    assert any("follow reads alive of other nodes" in line for line in check(Clairvoyant, n=2, crashes=1).assumptions)
+    assert any(
+        "follow may read alive of other nodes" in line for line in check(Clairvoyant, n=2, crashes=1).assumptions
+    )
 
 
 class Secretive(Lowest):

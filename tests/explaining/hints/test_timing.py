@@ -73,7 +73,7 @@ def test_a_split_vote_leads_to_a_timeout_that_ends_it():
 def test_a_guard_that_hides_a_bug_is_named_and_the_remedy_shows_the_bug(guard):
     run = check(vote(guard=guard, votes_twice=True), properties="uniqueness")
     assert run.holds
-    assert ["reads the messages in transit" in line and "@timeout" in line for line in run.assumptions] == [True]
+    assert ["read the messages in transit" in line and "@timeout" in line for line in run.assumptions] == [True]
     assert "uniqueness" in check(vote(RANDOM, votes_twice=True)).violated
 
 
