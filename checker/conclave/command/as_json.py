@@ -316,6 +316,8 @@ def chances_as_dict(chances: Chances) -> dict[str, Any]:
         "averages": {average.what: _average_as_dict(average) for average in chances.averages},
     }
 
+    if chances.infinite:
+        data["infinite"] = list(chances.infinite)
     if chances.distribution is not None:
         dist = chances.distribution
         data["within"] = {

@@ -104,7 +104,9 @@ def compute_chances(runs: RunGraph, until: str = "", umb: Path | None = None) ->
             current_cost = ""
 
             if p_min.low < 1:
-                return Chances(event, p_min, p_max, tuple(averages), trap=_replay_path(runs, query.path_into_trap()))
+                trap = _replay_path(runs, query.path_into_trap())
+                infinite = tuple(reward.name for reward in rewards if certain is None)
+                return Chances(event, p_min, p_max, tuple(averages), trap=trap, infinite=infinite)
             distribution = query.distribution(averages[0], rewards[0].weights)
             return Chances(event, least=p_min, most=p_max, averages=tuple(averages), distribution=distribution)
     except GaveUp, KeyboardInterrupt:

@@ -185,7 +185,8 @@ def probability_rows(probabilities: Chances) -> list[tuple[str, str]]:
         rows.append((average.what, _describe_expectation(average)))
         if average.at_random is not None:
             rows.append(("", f"{format_value(average.at_random)} if the next step is chosen uniformly at random"))
-    return rows
+    endless = "infinite in expectation, since runs that miss the goal count as infinite"
+    return rows + [(cost, endless) for cost in probabilities.infinite]
 
 
 def _describe_probability(probabilities: Chances) -> str:

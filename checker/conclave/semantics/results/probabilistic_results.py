@@ -127,6 +127,7 @@ class Chances:
     averages: expected costs, if ``most`` is 1. They have no maximum unless ``least`` is 1 too.
     distribution: the distribution of the cost, if ``least`` is 1.
     trap: otherwise, a run to a state from which the goal can be avoided forever.
+    infinite: the costs whose expectation is infinite, since ``most`` is less than 1.
     """
 
     event: str
@@ -135,6 +136,7 @@ class Chances:
     averages: tuple[Average, ...] = ()
     distribution: Distribution | None = None
     trap: Trace | None = None
+    infinite: tuple[str, ...] = ()
 
     @property
     def summary(self) -> dict[str, str]:
