@@ -4,8 +4,9 @@ import time
 
 import pytest
 
+from conclave import Fifo, Model, rule, when
 from conclave.base.deadline import Deadline
-from conclave.base.stopwatch import COMPILATION, REDUCTIONS, Lap, recording_activities
+from conclave.base.stopwatch import COMPILATION, REDUCTIONS, Lap, recording_activities, seconds_in
 from conclave.checking.asking.supervisor import Supervisor
 from conclave.checking.asking.unknown import all_unknown, describe_preparation, out_of_time
 from conclave.checking.dispatch import dispatch
@@ -35,6 +36,23 @@ def test_an_unknown_blames_what_took_most_of_the_time(compiling, proving, outgro
         activities.update({COMPILATION: Lap(compiling), REDUCTIONS: Lap(proving)})
         assert describe_preparation(request.until(Deadline(1, time.perf_counter() - 1000))) == clause
         assert not describe_preparation(request.until(Deadline(None, time.perf_counter() - 1000)))
+
+
+def test_compilation_does_not_count_as_a_search_with_sizes_that_were_too_small(monkeypatch):
+    class Growing(Model):
+        queue = Fifo(bool)
+
+        @rule
+        def add(self):
+            when(len(self.queue) < 40)
+            self.queue.append(True)
+
+    # On this clock, only compilation takes time.
+    monkeypatch.setattr(Deadline, "elapsed", property(lambda _: seconds_in(COMPILATION)))
+    budget = Budget()
+    with recording_activities():
+        dispatch(Request(Growing(), budget=budget), "explorer")
+        assert budget.outgrown_seconds <= 0 < seconds_in(COMPILATION)
 
 
 def test_an_unknown_tells_the_answer_for_fewer_nodes_beside_a_closer_one():
