@@ -124,6 +124,13 @@ def test_a_different_answer_is_not_passed_off_as_the_same() -> None:
     assert lines_of(replace(result, verdicts=tuple(verdicts)))[2] == "? termination unknown, for the same reason"
 
 
+def test_the_same_reason_is_named_below_a_decided_property() -> None:
+    result = unknown()
+    proof = check("bully", n=2, properties="termination").verdict("termination")
+    verdicts = tuple(proof if verdict.property == "termination" else verdict for verdict in result.verdicts)
+    assert "? recovery unknown, for the same reason as uniqueness" in lines_of(replace(result, verdicts=verdicts))
+
+
 def test_a_minor_property_is_named_for_what_no_other_line_says() -> None:
     result = unknown()
     validity = replace(result.verdict("validity"), reason="out of memory").revise_undecided(weaker=(VIOLATED_WITH_TWO,))

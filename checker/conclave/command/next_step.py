@@ -20,7 +20,7 @@ from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.widening import FACTORS, MAX_WIDER
 from conclave.semantics.results.engine_names import EVERY_N
 from conclave.semantics.results.verdict import BOUNDED_SIGN, Outcome, Run, Verdict
-from conclave.semantics.traces.trace_text import join_with_and, printable
+from conclave.semantics.traces.trace_text import join_with_and, node_name, printable
 
 
 def next_text(args: argparse.Namespace, result: Run, kept: Verdict | None, printed: Collection[str] = ()) -> str:
@@ -32,7 +32,7 @@ def next_text(args: argparse.Namespace, result: Run, kept: Verdict | None, print
     verbose = args.verbose or args.all
     shown = replace(result, verdicts=tuple(shown_verdicts(result, args.property, verbose)))
     replay = "" if kept is None or args.why else replay_command(kept, [], has_all_steps=args.all)
-    others = [*_several_leaders(shown), *_other_runs(args, shown, printed)]
+    others = [*_several_leaders(shown), *_former_members(shown), *_other_runs(args, shown, printed)]
     steps = [*filter(None, [replay, *others, unknown_command(args, shown)])]
     if verbose or not (steps or result.refuted):
         steps += islice(filter(None, _wider_checks(args, result, shown)), None if verbose else 1)
@@ -44,6 +44,18 @@ def _several_leaders(shown: Run) -> Iterator[str]:
     is_from_start = any(one.property == "uniqueness" and not len(one.trace or ()) for one in shown.with_traces)
     if is_from_start and is_user_class(type(shown.model)):
         yield "if several nodes lead at first by design: conclave help claims"
+
+
+def _former_members(shown: Run) -> Iterator[str]:
+    """Point to ``can_hear`` if recovery fails only for nodes that the leader of the user's model leaves out."""
+    recovery = shown.violated.get("recovery")
+    if recovery is None or recovery.trace is None or not is_user_class(type(shown.model)):
+        return
+    from conclave.explaining.hints.members import left_out_nodes
+
+    trace = recovery.trace
+    if names := [node_name(trace.model, node, trace.initial) for node in left_out_nodes(trace)]:
+        yield f"if the cluster has removed {join_with_and(names)}, say so in can_hear: conclave help can_hear"
 
 
 def _other_runs(args: argparse.Namespace, shown: Run, printed: Collection[str]) -> Iterator[str]:

@@ -59,13 +59,21 @@ def progress_line(progress: Progress) -> str:
     if progress.violated:
         parts.append(f"violated so far: {' + '.join(progress.violated)}")
 
-    pace = "freeing memory" if progress.is_reclaiming else f"{progress.rate / 1e6:.1f} million/s"
+    pace = "freeing memory" if progress.is_reclaiming else _describe_rate(progress.rate)
     parts += [
         f"{plural(progress.transitions, 'transition')} ({pace})",
         *([f"frontier {format_count(progress.frontier)}"] if progress.unit == "state" else []),
         f"{progress.memory >> 20} of {progress.limit >> 20} MB",
     ]
     return ", ".join(parts)
+
+
+def _describe_rate(rate: float) -> str:
+    """Keep two digits, however slow the search is."""
+    if rate >= 1e6:
+        return f"{rate / 1e6:.1f} million/s"
+    rounded = float(f"{rate:.2g}")
+    return f"{format_count(int(rounded)) if rounded >= 1 else rounded}/s"
 
 
 class ProgressDisplay:

@@ -373,7 +373,7 @@ def _simplify_counterexamples(
     """Simplify the counterexamples. Explaining one is slow, so only those that will be output are explained."""
     from conclave.command.reports.output import output_formats
     from conclave.command.show import counterexamples
-    from conclave.explaining.shrinking.simplification import simplify_traces
+    from conclave.explaining.shrinking.simplification import simplify_traces, without_doubt_at_dead_end
 
     explain = None
     is_listed = args.counterexamples is not None and args.property
@@ -387,7 +387,8 @@ def _simplify_counterexamples(
     rest = replace(result, verdicts=tuple(one for one in result.verdicts if one.property not in finished))
     rest = simplify_traces(rest, explain, deadline)
     simplified = {verdict.property: verdict for verdict in rest.verdicts}
-    return replace(rest, verdicts=tuple(simplified.get(one.property, one) for one in result.verdicts))
+    verdicts = tuple(simplified.get(one.property, one) for one in result.verdicts)
+    return without_doubt_at_dead_end(replace(rest, verdicts=verdicts))
 
 
 def _first_shown_verdict(result: Run, printed: Mapping[str, Verdict]) -> Verdict | None:

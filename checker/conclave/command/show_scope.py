@@ -15,6 +15,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from conclave.base.numerals import plural
 from conclave.base.text import Context, Summarized, Text, brief_of, render
 from conclave.command.terminal import labeled
+from conclave.language.classes.bound_rules import Expiry
 from conclave.language.diagnostics.source_positions import is_shipped_model
 from conclave.semantics.results.assumptions import Assumption, AssumptionKind
 from conclave.semantics.results.covering import describe_limits
@@ -23,6 +24,7 @@ from conclave.semantics.results.election_properties import unclaimed_among
 from conclave.semantics.results.notes import AlmostSureNote, AssumptionNote, AuthorNote, DetailNote, TimeNote
 from conclave.semantics.results.scope_text import DETAILS_OF_SEARCH, Method, describe_runs, summarize_runs
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
+from conclave.semantics.traces.trace_text import join_with_and
 
 Phrases = dict[str, tuple[str, ...]]
 """For each phrase, the names of the properties or rows that it is about."""
@@ -55,11 +57,20 @@ def scope_text(result: Run, shown: Sequence[Verdict], verbose: bool = False) -> 
             with_effort = f"{lines[0]} ({effort})"
             if verbose or _height(with_effort) == _height(lines[0]):
                 lines[0] = with_effort
-        if lines and verdicts is proofs and any(v.outcome is Outcome.UNKNOWN for v in shown):
+        if lines and _has_run_beyond(shown, lines):
+            lines[0] = f"only for {join_with_and(v.property for v in verdicts)}: {lines[0]}"
+        elif lines and verdicts is proofs and any(v.outcome is Outcome.UNKNOWN for v in shown):
             lines[0] = f"{_subject_of(proofs)}: {lines[0]}"
         stated |= {*runs, *limits}
         blocks.append(labeled(label, *lines))
     return join_lines([*blocks, assumed])
+
+
+def _has_run_beyond(shown: Sequence[Verdict], lines: Sequence[str]) -> bool:
+    """Return whether a counterexample has more early timeouts than a block allows, and so is not its subject."""
+    counts = [sum(step.rule.expiry is Expiry.EARLY for step in verdict.trace or ()) for verdict in shown]
+    limits = (f"at most {plural(count, 'early timeout')}" for count in range(1, max(counts, default=0)))
+    return any(limit in line for limit in limits for line in lines)
 
 
 def _subject_of(proofs: Sequence[Verdict]) -> str:

@@ -49,7 +49,8 @@ def unknown_text(result: Run, verdict: Verdict, above: Sequence[Verdict], verbos
     status = colorize("unknown", Outcome.UNKNOWN)
     cause: str = Text(": ", reason) if reason else ""
     if alike and reason:
-        cause = ", for the same reason" if len(alike) == len(earlier) else f", for the same reason as {alike[0]}"
+        is_evident = len(alike) == len(earlier) and above[-1].outcome is Outcome.UNKNOWN
+        cause = ", for the same reason" if is_evident else f", for the same reason as {alike[0]}"
     findings = "; ".join(filter(None, [answer, evidence]))
     return Text(status, cause, f"\n{findings}" if findings else "")
 

@@ -21,7 +21,8 @@ def test_why_tells_a_slow_link_from_a_short_timeout_and_a_missing_restart(period
     advice = " ".join(explore(standby(period, silence, restarts), latency=latency, slow_links=0).notes)
     assert (f"take_over(i=1) expires after {silence} (take_over)," in advice) == (restarts and margin == 0)
     assert (f"With after={silence + 1} for take_over, uniqueness holds" in advice) == (restarts and margin == 0)
-    assert ("has not restarted it" in why) == (not restarts)
+    assert ("leads, and the model calls no restart_timer" in why) == (not restarts)
+    assert "has not restarted it" not in why
     assert "prompt" not in why and "no order" not in why
 
 

@@ -17,8 +17,9 @@ from conclave.language.data.types import MapType
 from conclave.language.diagnostics.remedies import node_type_in
 from conclave.language.faults.crashes import Crashes
 from conclave.language.faults.partial_sends import last_sent_variables
-from conclave.language.model import Model, Rule
+from conclave.language.model import Model, Rule, State
 from conclave.language.rules import RuleKind
+from conclave.language.steps import Step
 from conclave.semantics.frontend.source import source_of
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.results.scope_text import belongs_to_environment, early_timeouts_suffix
@@ -42,13 +43,12 @@ def lint_model(exploration: Exploration, rule_stats: Sequence[RuleStatistics]) -
 
     mostly_enabled = [stat.name for stat in rule_stats if stat.name in rules and 2 * stat.enabled > states]
     candidates = [rules[name] for name in mostly_enabled if not any(p.is_random for p in rules[name].parameters)]
-    idle = []
-    if exploration.is_complete:
-        idle = _stuttering_rules(candidates, exploration)
-    if idle:
+    if exploration.is_complete and (idle := _stuttering_steps(candidates, exploration)):
+        is_by_if = all(_is_skipped_by_if(exploration.model, state, step) for state, step in idle.values())
+        remedy = "for what a step waits for, not if" if is_by_if else "to disable a step that has nothing to do"
         yield (
-            f"{' and '.join(idle)} can be taken forever without changing anything: write when(...) for what a step "
-            "waits for, not if (see conclave help guards)"
+            f"{' and '.join(idle)} can be taken forever without changing anything: write when(...) {remedy} "
+            "(see conclave help guards)"
         )
 
     if exploration.is_complete:
@@ -61,25 +61,34 @@ def lint_model(exploration: Exploration, rule_stats: Sequence[RuleStatistics]) -
     yield from _steps_of_crashed_nodes(actorless, exploration)
 
 
-def _stuttering_rules(rules: Sequence[Rule], exploration: Exploration) -> list[str]:
-    """Return the names of the user's fair rules that have a self-loop in a sampled state."""
+def _stuttering_steps(rules: Sequence[Rule], exploration: Exploration) -> dict[str, tuple[State, Step]]:
+    """Return a self-loop for each of the user's fair rules that has one in a sampled state."""
     user_rules = [rule for rule in rules if rule.function and not rule.function.__module__.startswith("conclave.")]
     fair = {rule.name for rule in user_rules if rule.kind is RuleKind.RULE and not rule.is_delivery_optional}
     if not fair or not exploration.has_random_access:
-        return []
+        return {}
 
     search = exploration.search
     interpreter = Interpreter(exploration.model)
     last = search.representatives or search.states
-    names = set()
+    loops: dict[str, tuple[State, Step]] = {}
     first_states = range(min(_EDGE_SAMPLES, last))
     last_states = range(max(last - _EDGE_SAMPLES, 0), last)
     for number in sorted({*first_states, *last_states}):
         state = exploration.state(number)
         for outcome in interpreter.outcomes(state, fair):
             if outcome.state == state and not outcome.sent:  # a message may get lost
-                names.add(outcome.step.rule)
-    return [rule.name for rule in rules if rule.name in names]
+                loops.setdefault(outcome.step.rule, (state, outcome.step))
+    return {rule.name: loops[rule.name] for rule in rules if rule.name in loops}
+
+
+def _is_skipped_by_if(model: Model, state: State, step: Step) -> bool:
+    """Return whether a step tests a condition, and then writes nothing."""
+    from conclave.explaining.why.slicing.events import BranchKind
+    from conclave.explaining.why.slicing.recorder import Recorder
+
+    recording = Recorder(model).step(state, step)
+    return not recording.effects and any(branch.kind is BranchKind.IF for branch in recording.branches)
 
 
 def _late_guard(rule: Rule) -> Iterator[str]:

@@ -21,6 +21,7 @@ from conclave.checking.asking.simplest import keeps_its_length
 from conclave.engines.liveness.resolve import resolve_atoms
 from conclave.explaining.shrinking.diagnosis import Diagnosis
 from conclave.explaining.shrinking.effort import Effort
+from conclave.explaining.shrinking.on_time import with_timeouts_on_time
 from conclave.explaining.why.reordering import reorder_trace
 from conclave.language.data.sizes import size_overrides
 from conclave.language.data.variant import copy_model, variant_of
@@ -71,8 +72,20 @@ def simplify_traces(
     """
     with extra("the shrinking of the counterexamples"):
         simplified = with_backstop_notes(lambda: _simplify_traces(result, explain, deadline, may_search))
-        return without_new_proofs(result, simplified)
+        return without_doubt_at_dead_end(without_new_proofs(result, simplified))
     return result
+
+
+def without_doubt_at_dead_end(result: Run) -> Run:
+    """Drop the doubt whether a violation needs bad luck, if the model has a dead end: no luck leads out of that."""
+    if "no dead end" not in result.refuted:
+        return result
+
+    def without_doubt(verdict: Verdict) -> Verdict:
+        certain = [statement for statement in verdict.statements if statement.form is not FactForm.SOME_DURATIONS]
+        return verdict.with_statements(certain) if len(certain) < len(verdict.statements) else verdict
+
+    return replace(result, verdicts=tuple(map(without_doubt, result.verdicts)))
 
 
 def _simplify_traces(result: Run, explain: Collection[str] | None, deadline: Deadline | None, may_search: bool) -> Run:
@@ -413,6 +426,8 @@ def _denormalize(verdict: Verdict) -> Verdict:
 def _reorder_safety(verdict: Verdict, trace: Trace, prop: Property) -> Verdict:
     """Reorder the trace to a bad state. If it gets shorter, rewrite the reason."""
     simpler = reorder_trace(trace, partial(_violates, prop))
+    if verdict.engine != REPLAY:
+        simpler = with_timeouts_on_time(simpler, partial(_violates, prop))
     reason = verdict.reason
     if len(simpler) != len(trace):
         reason = why_refuted(prop, simpler, verdict.is_shortest and simpler.depth == trace.depth)

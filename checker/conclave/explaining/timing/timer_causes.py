@@ -15,6 +15,7 @@ from conclave.explaining.timing.outage_sums import outage_facts
 from conclave.explaining.timing.sums import set_back
 from conclave.explaining.timing.unordered import find_overtaking
 from conclave.explaining.why.counterfactual import Counterfactual
+from conclave.explaining.why.slicing.possible_effects import EffectKind, possible_effects
 from conclave.language.classes.bound_rules import Expiry
 from conclave.language.data.types import Plain
 from conclave.language.election import Election
@@ -24,6 +25,7 @@ from conclave.language.steps import Step
 from conclave.language.timeouts.clock import RuleTimer
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import has_waits, wait
+from conclave.semantics.interpreter.instrumented import user_functions
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.results.election_properties import MAY_BE_ALMOST_SURE
 from conclave.semantics.results.outage import TIME_LIMIT
@@ -107,9 +109,18 @@ class TimedRun:
             name = Step(timer.timeout.rule.name, timer.arguments)
             waited = self._moment(step.before).waited(timer) * self._clock.resolution
             leader = node_name(self._model, followed, step.before)
-            form = FactForm.NOT_RESTARTED
-            return [Fact.of(self._trace, form, number=step.number, timeout=name, time=waited, node=leader)]
+            if form := self._form_of_desertion(timer):
+                return [Fact.of(self._trace, form, number=step.number, timeout=name, time=waited, node=leader)]
         return []
+
+    def _form_of_desertion(self, timer: RuleTimer) -> FactForm | None:
+        """A model that restarts only other timers does not mean to restart this one."""
+        restarted = {line.name for line in possible_effects(self._model) if line.kind is EffectKind.RESTART}
+        if timer.timeout.rule.method in restarted:
+            return FactForm.NOT_RESTARTED
+        functions = user_functions(type(self._model), None)
+        is_called = any("restart_timer" in function.__code__.co_names for function in functions)
+        return None if restarted or is_called else FactForm.NO_RESTARTS
 
     def try_other_durations(self) -> list[TrialResult]:
         """Find candidates that block each other without a tie, although they can still elect a leader."""

@@ -29,6 +29,7 @@ from conclave.semantics.results.statements import Fact, FactForm, ReplayForm, St
 from conclave.semantics.results.trial_results import TrialResult
 from conclave.semantics.traces.replay import ReplayError
 from conclave.semantics.traces.trace import Trace, TraceStep
+from conclave.semantics.traces.trace_text import join_with_and
 
 _STOPS = "stops leading"
 _MAX_EVENTS = 3
@@ -94,11 +95,25 @@ class _Explainer:
 
     def _replayed(self, causes: list[Hypothesis]) -> list[Statement]:
         """State some events, and that replays without them avoid the violation."""
-        shown = causes[:_MAX_REASONS]
+        early = [self._early_timeout_of(cause) for cause in causes]
+        if all(early):  # none of them says more than another, so they are all told, in the order of the run
+            shown = sorted(causes, key=self._early_timeout_of)
+            texts = [cause.text for cause in shown]
+            if len(shown) > _MAX_REASONS:
+                texts = [f"timeouts expire early in steps {join_with_and(map(str, sorted(early)))}"]
+        else:
+            shown = causes[:_MAX_REASONS]
+            texts = [cause.text for cause in shown]
         tests = [test for cause in shown for test in cause.tests]
         form = ReplayForm.WITHOUT_EACH if shown[1:] else ReplayForm.WITHOUT_ONE
         result = TrialResult.of_replay(form, lambda: self.counterfactual.is_prevented_by(*tests))
-        return [*(event_fact(self.trace, cause.text) for cause in shown), *result]
+        return [*(event_fact(self.trace, text) for text in texts), *result]
+
+    def _early_timeout_of(self, cause: Hypothesis) -> int:
+        """Return the number of the step if a cause is one early timeout, and else 0."""
+        numbers = [number for test in cause.tests for number in test.without]
+        is_early = len(numbers) == 1 and self.trace[numbers[0] - 1].rule.expiry is Expiry.EARLY
+        return numbers[0] if is_early and self.faults.wording.names_rules else 0
 
     def _explain_loop(self) -> list[Statement]:
         """Say whether time stands still in a loop, its random choices repeat, or another order of steps ends it."""

@@ -29,6 +29,7 @@ class FactForm(Enum):
     )
     TIE = "in every round, {first} and {second} expire {together}"
     NOT_RESTARTED = "in step {number}, {timeout} expires after {time}: {node} leads, but has not restarted it"
+    NO_RESTARTS = "in step {number}, {timeout} expires after {time}: {node} leads, and the model calls no restart_timer"
     UNORDERED = "{first} expires while {second} is still waiting; timeouts without after= have no order"
     OUTAGE = "counted from {beginning}, this run can stay without a leader for {time}"
     ENDLESS_WAIT = "at the end, {wait}"

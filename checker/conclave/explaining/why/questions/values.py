@@ -1,4 +1,8 @@
-"""Answers a question about a cell: which step wrote it last, and what has stopped the steps that could change it."""
+"""Answers a question about a cell: which step wrote it last, and what has stopped the steps that could change it.
+
+The facts come from ``slicing/obstacles.py``, for the period since the cell has got its value. If a handler lacks a
+message, the answer goes on to the steps that could have sent it. Start with ``ValueAnswers.origins``.
+"""
 
 import linecache
 from collections.abc import Container, Iterable, Iterator
@@ -55,6 +59,10 @@ class ValueAnswers:
         obstacles = self.obstacles.between(max(written, at - _MAX_STATES), at)
         change = change_of(self._model, cell, partial(ne, cell_value(self._model, cell, self._trace.states[at])))
         direct = [one for one in _to_aim(obstacles, change) if not _is_executed_in(one, (written, renewed))]
+        if renewed > written:  # The step that has left the value as it was may have changed it in a second turn.
+            step = self._trace[renewed - 1]
+            afterwards = self.obstacles.between(max(renewed, at - _MAX_STATES), at).of_method(step.rule.method)
+            direct += [one for one in _to_aim(afterwards, change) if not one.is_taken and one.node == step.actor]
         lowering = [DecidingFact(f"the passing of time lowers {name}")] if self._wording.counts_down(cell, at) else []
         yield from self._missing(f"what could have changed {name}", obstacles, direct, at, lowering)
 

@@ -1,15 +1,16 @@
 """Finds, names and shows the cells of a state, and the other values that the author's code computes."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import fields, is_dataclass
 from enum import Enum
 from typing import Any
 
+from conclave.base.errors import ModelFault
 from conclave.explaining.why.causality import with_values
-from conclave.explaining.why.slicing.events import Cell
+from conclave.explaining.why.slicing.events import Access, Cell
 from conclave.language.data.data_types import UnionType
 from conclave.language.data.types import INSTANT, MapType, OptionalType, Plain, RecordType, Type
-from conclave.language.data.values import View, location_of, show
+from conclave.language.data.values import View, location_of, show, to_view
 from conclave.language.instants import is_reading
 from conclave.language.model import Model, State
 from conclave.language.timers import has_instants
@@ -98,6 +99,17 @@ def changed_cells(model: Model, cell: Cell, before: State, after: State) -> Iter
 def show_cell(model: Model, cell: Cell, state: State) -> str:
     value = cell_value(model, cell, state)
     return "none" if value is None else cell_type(model, cell).show(value)
+
+
+def show_part(model: Model, cell: Cell, within: Sequence[Access], state: State) -> str | None:
+    """Format a part of a cell, such as an element of a list; None if the state lacks it."""
+    try:
+        part = to_view(cell_type(model, cell), cell_value(model, cell, state))
+        for access in within:
+            part = access(part)
+    except ModelFault, LookupError, AttributeError, TypeError:
+        return None
+    return show_value(model, part)
 
 
 def show_value(model: Model, value: Any) -> str:

@@ -7,7 +7,7 @@ it. ``inputs_of`` follows these links back to the cells of the state.
 from __future__ import annotations
 
 import ast
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from enum import Enum, auto
 from typing import Any, NamedTuple
@@ -20,6 +20,9 @@ from conclave.language.model import State
 from conclave.language.steps import Message
 from conclave.language.timeouts.clock import RuleTimer
 from conclave.semantics.frontend.source import node_position
+
+type Access = Callable[[Any], Any]
+"""Takes an element or a field from the view of a value."""
 
 
 class Cell(NamedTuple):
@@ -71,6 +74,7 @@ class Value:
     site: for a local variable, its assignment.
     sources: the values from which it was computed. For a cell, these are its keys.
     branches: the conditions that chose it, such as those within a helper.
+    within: for a part of a cell that is no cell itself, as an element of a list, the accesses that lead to it.
     """
 
     kind: ValueKind
@@ -81,6 +85,7 @@ class Value:
     site: Site | None = None
     sources: tuple[Value, ...] = ()
     branches: tuple[Branch, ...] = ()
+    within: tuple[Access, ...] = ()
 
 
 class BranchKind(Enum):

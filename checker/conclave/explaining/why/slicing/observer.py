@@ -12,6 +12,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
 from inspect import getattr_static
+from operator import attrgetter, itemgetter
 from types import MethodType, ModuleType
 from typing import Any, NamedTuple
 
@@ -334,8 +335,10 @@ class Observer:
         elif isinstance(site.node, ast.Attribute) and isinstance(notes[-1], Value):  # a property
             notes = [replace(notes[-1], name=_without_self(site))]
         elif whole is not None and shown and not isinstance(key.content, slice):
-            suffix = f".{key.content}" if isinstance(site.node, ast.Attribute) else f"[{self._show(key.content)}]"
-            notes = [replace(whole, name=whole.name + suffix, shown=shown, sources=_values([*whole.sources, key]))]
+            is_field = isinstance(site.node, ast.Attribute)
+            name = whole.name + (f".{key.content}" if is_field else f"[{self._show(key.content)}]")
+            within = (*whole.within, attrgetter(key.content) if is_field else itemgetter(key.content))
+            notes = [replace(whole, name=name, shown=shown, sources=_values([*whole.sources, key]), within=within)]
         elif container.content is self._model and shown:
             notes = [self._class_constant(key.content, content)]
         self._notes += _unwrapped(notes)

@@ -93,6 +93,12 @@ class Obstacles:
         part._period = range(first, last + 1)
         return part
 
+    def of_method(self, name: str) -> Obstacles:
+        """Return the obstacles to the lines of one rule."""
+        part = copy(self)
+        part._lines = [line for line in self._lines if line.rule.method == name]
+        return part
+
     @property
     def _is_cut_short(self) -> bool:
         return self._period[-1] < len(self._trace)

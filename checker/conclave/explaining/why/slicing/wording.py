@@ -10,7 +10,7 @@ import sys
 from collections.abc import Iterable, Iterator
 
 from conclave.explaining.why.blame import FaultEvents
-from conclave.explaining.why.slicing.cells import cell_name, show_cell
+from conclave.explaining.why.slicing.cells import cell_name, show_cell, show_part
 from conclave.explaining.why.slicing.events import (
     Branch,
     BranchKind,
@@ -92,7 +92,9 @@ class Wording:
         for value in inputs:
             if value.cell is not None and any(_is_part(value.cell, whole) for whole in cells):
                 continue
-            if value.write is not None:
+            if value.cell is not None and (since := self._unchanged_since(value, value.cell, at)) is not None:
+                readings.append(self._with_writer(value.name, value.shown, value.cell, since, reader))
+            elif value.write is not None:
                 site = value.write.site
                 readings.append(Reading(value.name, value.shown, f"from {_place(site, reader)}", None, site.position))
             elif value.cell is not None:
@@ -100,6 +102,23 @@ class Wording:
             elif _is_informative(value, is_direct=value in direct) and value.name not in self.model.declared_parties:
                 readings.append(Reading(value.name, value.shown, is_detail=_is_evident(value)))
         return tuple(dict.fromkeys(readings))
+
+    def _unchanged_since(self, value: Value, cell: Cell, at: int) -> int | None:
+        """For a part of a cell, return the state since which it has had its value, whatever befell the other parts.
+
+        Return None for a whole cell, and for a part that the step itself has changed.
+        """
+
+        def has_value(place: int) -> bool:
+            count_followed()
+            return show_part(self.model, cell, value.within, self.trace.states[place]) == value.shown
+
+        if not value.within or not has_value(at):
+            return None
+        since = self.history.last_change(cell, at).number
+        while since and has_value(since - 1):
+            since = self.history.last_change(cell, since - 1).number
+        return since
 
     def cell(self, cell: Cell, at: int) -> Reading:
         shown = show_cell(self.model, cell, self.trace.states[at])
