@@ -172,7 +172,42 @@ def test_a_window_competes_with_a_round_trip(last, trials):
 def test_a_lease_that_polls_fill_is_lengthened():
     """The leader steps down after retry + deadline = 12 s."""
     text = why("client-go", n=2, party_cuts=1, lease="11s")
-    assert "after 11000, but node 0 steps down only after 12000. With lease=12001, uniqueness holds." in text
+    assert "after 11000, but node 0 steps down only after 12000. With lease=12000, uniqueness holds." in text
+
+
+class Resigns(Election):
+    """Node 0 leads from 100 to 1300, and node 1 from the end of the lease, which it polls."""
+
+    n = Param(2)
+    lease = Param(1000)
+    taken_at = Var(Instant)
+    has_begun = Var(bool)
+    leads = Map(Node, bool)
+
+    @timeout(i=Node, after=100)
+    def begin(self, i):
+        when(i == 0 and not self.has_begun)
+        self.has_begun = True
+        self.taken_at = self.now(i)
+        self.leads[i] = True
+
+    @timeout(i=Node, after=1200)
+    def resign(self, i):
+        when(i == 0 and self.leads[i])
+        self.leads[i] = False
+
+    @timeout(i=Node, after=100)
+    def poll(self, i):
+        when(i == 1 and self.has_begun and not self.leads[i])
+        self.leads[i] = self.now(i) >= self.taken_at + self.lease
+
+    def is_leader(self, i):
+        return self.leads[i]
+
+
+def test_a_lease_has_to_outlast_a_deadline_that_takes_a_step():
+    """At 1200, the poll may come before the resignation."""
+    assert "With lease=1201, uniqueness holds." in why(Resigns)
 
 
 class Appoints(Election):

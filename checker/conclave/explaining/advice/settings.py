@@ -90,9 +90,12 @@ def _longer_leases(model: Model, contest: Contest) -> Iterator[tuple[str, Time]]
     lengths = {total(contest.early), *(wait.length for wait in contest.early if wait.timer is None)}
     timers = {wait.length for wait in contest.early if wait.timer is not None}
     overlap = total(contest.late) - total(contest.early)
+    # A step may lose a tie. A deadline in a variable has passed before any step of its instant.
+    last = contest.late[-1]
+    margin = 0 if last.timer is None and last.name in model.declared_variables else _unit(model)
     for name, value in _adjustable(model):
         if value in lengths - timers:
-            yield name, exact(value + overlap + _unit(model))
+            yield name, exact(value + overlap + margin)
 
 
 def _settings(model: Model, contest: Contest) -> Iterator[tuple[str, Time]]:
