@@ -1,7 +1,8 @@
 """Kubernetes' leader election with its timestamps, its polling and its default times, in milliseconds.
 
-Source: the package ``tools/leaderelection`` of Kubernetes' library client-go, at commit 32ce75a7 (July 2026). Versions
-before v0.27 do not round the lease.
+Source: the package ``tools/leaderelection`` of Kubernetes' library client-go, at commit 32ce75a7 (July 2026). A
+candidate waits for the lease in the record, which is the holder's. Before v0.27, it waited for its own, and did not
+round it. Here all nodes have the same settings.
 
 The leader writes its wall clock into a record every ``retry``. A candidate polls the record, and uses the timestamp
 only to notice a change. It takes over if it has seen none for ``lease``, by its own monotonic clock. With
@@ -16,6 +17,8 @@ Properties, and the assumptions they need:
   before its deadline begins. If ``retry`` is below 1000, its first multiple from 1000 on takes its place. The excess is
   the tolerated drift. The wall clocks may differ, but one that jumps back can repeat a timestamp. Also needs leaders
   that are never paused, since a leader has to notice its deadline.
+* With ``restarts``, the rounded lease must be at least ``retry + deadline + 999``. A node that restarts with the same
+  identity takes its lease back at once, and no candidate notices that write within the second of the previous one.
 * The lease must also cover ``response`` and ``demotion``, which are 0 by default. client-go counts from the response to
   a write, and does not wait for the leader's work to stop. No setting bounds both delays.
 * After a crash, another node leads in less than the rounded lease plus ``4.4 * retry + 4 * response``.
@@ -32,8 +35,10 @@ SECOND = 1000
 class ClientGo(Election, survives="party_cuts=1 drift_rate=1%"):
     """The leader renews a timestamp; a candidate counts the lease from when it saw that timestamp change.
 
-    Leaves out: ``ReleaseOnCancel``, and coordinated elections. The first renewal, which follows the acquisition at
-    once, never fails. The library's ``Run`` returns when the lease is lost; here it is called again at once.
+    Leaves out: ``ReleaseOnCancel``, coordinated elections, and the ``Recovery`` of v0.38. The first renewal, which
+    follows the acquisition at once, never fails. The library's ``Run`` returns when the lease is lost; here it is
+    called again at once. A leader no longer leads in the instant of its deadline, so a lease that ends then suffices.
+    In ``kubernetes``, a takeover may come first within that tick, so the lease needs one tick more.
     """
 
     __assumes__ = {
@@ -45,7 +50,22 @@ class ClientGo(Election, survives="party_cuts=1 drift_rate=1%"):
         (
             "work stops within {demotion} of the deadline",
             "a leader's work stops within {demotion} after its deadline; client-go does not bound that, and "
-            "ReleaseOnCancel adds to it",
+            "ReleaseOnCancel adds to it; with Recovery, the work goes on, and only writes through WriteGate stop",
+        ): "",
+        (
+            "a deadline precedes a takeover in the same instant",
+            "a leader stops before a takeover in the instant of its deadline; the model kubernetes allows both orders, "
+            "so its lease needs one tick more",
+        ): "",
+        (
+            "restarts keep the identity, and need up to 1 s more lease",
+            "a node restarts with the same identity; if it does so within the second of its last write, no candidate "
+            "notices its next one, so a check with restarts= needs a lease that is up to 1 s longer",
+        ): "",
+        (
+            "all nodes have the same settings",
+            "all nodes have the same settings; while they differ, a candidate waits for the holder's lease, or before "
+            "v0.27 for its own",
         ): "",
     }
     __unsafe_delays__ = ("response", "demotion")

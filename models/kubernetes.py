@@ -12,7 +12,9 @@ Properties, and the assumptions they need:
 * There are never two leaders. Needs ``lease_duration`` to exceed ``retry_period`` plus ``renew_deadline``, since the
   deadline counts from when a renewal is due; client-go also accepts one that just exceeds ``renew_deadline``. The
   excess is the tolerated clock drift. Also needs leaders to step down in time: a paused leader still leads when it
-  resumes. client-go documents that it has no fencing tokens.
+  resumes. client-go documents that it has no fencing tokens. If the lease equals the sum, a takeover and the leader's
+  deadline fall into one tick, in either order. The model ``client-go`` puts the deadline first, and so accepts that
+  lease.
 * Some node leads, until it crashes or cannot reach the API server. Needs nothing else.
 
 Two leaders without a bug:
@@ -24,6 +26,13 @@ from __future__ import annotations
 
 from conclave import UNLIMITED, Bool, Election, Map, Optional, Param, Timer, Var, fault, lemma, rule, when
 from conclave.errors import UsageError
+from conclave.language.diagnostics.warnings import ModelWarning, warn
+
+_TIE = ModelWarning(
+    "tie",
+    "lease_duration equals retry_period + renew_deadline, so takeover and deadline share a tick, in either order",
+    "add a tick, or check real times with client-go, which puts the deadline first and accepts such a lease",
+)
 
 
 class Kubernetes(Election, survives="crashes=1 party_cuts=1"):
@@ -48,6 +57,11 @@ class Kubernetes(Election, survives="crashes=1 party_cuts=1"):
             "times are whole seconds",
             "the lease is whole seconds, and renewals are a second or more apart; for other times, run client-go",
         ): "",
+        (
+            "all nodes have the same settings",
+            "all nodes have the same settings; while they differ, a candidate waits for the holder's lease, or before "
+            "v0.27 for its own",
+        ): "",
     }
 
     lease_duration = Param(4, "ticks without a renewal after which another node takes over", least=1)
@@ -67,13 +81,16 @@ class Kubernetes(Election, survives="crashes=1 party_cuts=1"):
     outages_left: int
 
     def check_parameters(self) -> None:
-        """Apply the checks of client-go."""
+        """Apply the checks of client-go, and warn of the one lease for which the model ``client-go`` differs."""
         if self.lease_duration <= self.renew_deadline:
             raise UsageError(
                 "a leader has to give up before others take over: make lease_duration greater than renew_deadline"
             )
         if 5 * self.renew_deadline <= 6 * self.retry_period:
             raise UsageError("a leader needs time to renew: make renew_deadline greater than 1.2 times retry_period")
+        is_tie = self.lease_duration == self.retry_period + self.renew_deadline
+        if is_tie and self.party_cuts and type(self) is Kubernetes:  # a subclass may count its deadline otherwise
+            warn(self, _TIE)
 
     @rule(i=Election.Node)
     def see_record(self, i: int) -> None:

@@ -10,7 +10,9 @@ wakes up when a leader leaves.
 Properties, and the assumptions they need:
 
 * There are never two leaders: a leader steps down when its session may have expired by its own clock. Needs clocks that
-  run at the same rate, or a ``margin`` as large as their ``drift`` during a session.
+  run at the same rate, or a ``margin`` as large as their ``drift`` during a session. Also needs a client to find its
+  own file before it leads. etcd's ``Campaign`` only waits until the older keys are gone, so it succeeds even if the
+  session has ended meanwhile: see ``latch-own-file-unchecked``.
 * Eventually some client leads: one request both sets a watch and checks that the file exists, so no deletion is missed.
 """
 
@@ -36,16 +38,26 @@ class Phase(Enum):
 class Latch(Coordination, survives="party_cuts=1"):
     """The client whose file has the lowest number leads, and each other one watches the file before its own.
 
-    Leaves out: failures of the service, which is itself replicated, and clients that resign. Client and service begin
-    to count a session in the same instant. A real client counts from the last response, which comes later. ZooKeeper's
-    client reports a lost connection after two thirds of the session. etcd's client tests once a second whether the
-    whole session has passed (``client/v3/lease.go``), so it may lead beside its successor.
+    Leaves out: failures of the service, which is itself replicated, clients that resign, and files that someone else
+    deletes. Client and service begin to count a session in the same instant. A real client counts from the last
+    response, which comes later. ZooKeeper's client reports a lost connection after two thirds of the session. etcd's
+    client tests once a second whether the whole session has passed (``client/v3/lease.go``), so it may lead beside its
+    successor.
     """
 
     __assumes__ = {
         (
             "a leader steps down by its own clock",
             "a leader steps down by its own clock; etcd's Session.Done may come over 1 s after the session has ended",
+        ): "",
+        (
+            "clients check their own file, unlike etcd's Campaign",
+            "a client leads only if it finds its own file, and starts over when its session ends; etcd's Campaign does "
+            "neither, and can succeed without a key (see latch-own-file-unchecked)",
+        ): "",
+        (
+            "nobody else deletes a client's file",
+            "nobody else deletes a client's file or revokes its session; etcd's Election does not watch a leader's key",
         ): "",
     }
 

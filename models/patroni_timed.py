@@ -1,6 +1,7 @@
 """Patroni's loop with its timeouts and its watchdog, in seconds.
 
 Source: Patroni 4.1.4 with etcd (``ha.py``, ``__main__.py``, ``config.py``, ``dcs/``, ``watchdog/base.py``).
+Patroni 5.0.0 adds ``primary_race_backoff``, which is off by default, and here.
 
 Each member is an agent and a PostgreSQL database. The member that holds a lock in etcd is the primary, and a *watchdog*
 resets its host unless the agent feeds it in time. The primary's agent begins a loop every ``loop_wait``, or at once if
@@ -22,7 +23,8 @@ Properties, and the assumptions they need:
   two thirds of ``retry_timeout``. If the agent is killed, only a watchdog helps. A watchdog counts from its keepalive,
   which a slow etcd or a hang delays. Every setting gives two primaries if the delays are long enough.
 * After the loss of a host, another member leads within ``ttl + 2 * (retry_timeout + overrun) + promotion`` and
-  ``takeover_delay``.
+  ``takeover_delay``. With ``primary_race_backoff``, a replica that finds the lock free waits for ``loop_wait``, or up
+  to the backoff while it receives WAL, and then for its next loop. Count that wait in ``takeover_delay``.
 """
 
 from __future__ import annotations
@@ -59,10 +61,10 @@ class Phase(Enum):
 class PatroniTimed(Election, survives="crashes=1"):
     """The primary renews a lock in etcd in every loop, and demotes its database if that fails.
 
-    Leaves out: ``failsafe_mode``, the paused mode, replication lag, and stores other than etcd. A real replica also
-    refrains from taking the lock if the old primary's agent tells it that its database still accepts writes. Here it
-    never gets that answer, as if a member that loses etcd lost the other members, too. A crash is the loss of a host,
-    and not of PostgreSQL alone, which Patroni restarts while it keeps the lock.
+    Leaves out: ``failsafe_mode``, ``primary_race_backoff``, the paused mode, replication lag, and stores other than
+    etcd. A real replica also refrains from taking the lock if the old primary's agent tells it that its database still
+    accepts writes. Here it never gets that answer, as if a member that loses etcd lost the other members, too. A crash
+    is the loss of a host, and not of PostgreSQL alone, which Patroni restarts while it keeps the lock.
     """
 
     __assumes__ = {
@@ -89,6 +91,15 @@ class PatroniTimed(Election, survives="crashes=1"):
             "takeovers are at most {takeover_delay} late",
             "a takeover needs two calls of etcd, promotion= and at most {takeover_delay} more; Patroni does not bound"
             " that",
+        ): "",
+        (
+            "no primary_race_backoff",
+            "primary_race_backoff of Patroni 5 is 0; any other value lets a replica wait for loop_wait or longer, even "
+            "if the primary is down, so count that wait in takeover_delay=",
+        ): "",
+        (
+            "wall clocks never jump",
+            "wall clocks never jump; before 5.0, Patroni times its loop and its retries by the wall clock",
         ): "",
         (
             "only whole hosts crash",

@@ -36,6 +36,44 @@ class LeadsUntilTold(Latch):
         return self.expects_session[i]
 
 
+class OwnFileUnchecked(Latch):
+    """A client leads once all older files are gone, without checking that its own file still exists.
+
+    If its session ends while it waits, it leads beside a client that came later. ``Election.Campaign`` of etcd 3.7 does
+    that (https://github.com/etcd-io/etcd/issues/11051), so its caller has to cancel it when the session ends.
+    """
+
+    shows = "uniqueness"
+    where = {"n": 2, "party_cuts": 1}
+
+    is_older = Map(Election.Node, Map(Election.Node, Bool))  # [i][j]: j still has a file from before i's
+    is_orphaned = Map(Election.Node, Bool)  # the session has ended, and the client still waits
+
+    def create(self, i: int) -> None:
+        for j in self.Node:
+            self.is_older[i][j] = self.position(j) is not None
+        super().create(i)
+
+    def delete(self, i: int) -> None:
+        super().delete(i)
+        for j in self.Node:
+            self.is_older[j][i] = False
+
+    def on_expired(self, i: int) -> None:
+        self.is_orphaned[i] = self.phase[i] not in (Phase.CREATE, Phase.LEAD)
+        self.phase[i] = Phase.WAIT if self.is_orphaned[i] else Phase.CREATE
+
+    @rule(i=Election.Node)
+    def find_no_older_file(self, i: int) -> None:
+        when(self.is_orphaned[i] and self.can_call(i) and not any(self.is_older[i][j] for j in self.Node))
+        self.is_orphaned[i] = False
+        self.phase[i] = Phase.LEAD
+
+    def forget(self, i: int) -> None:
+        self.is_orphaned[i] = False
+        self.phase[i] = Phase.CREATE
+
+
 class Herd(Latch):
     """Every client watches the leader's file, so that all of them wake up at once.
 

@@ -55,6 +55,23 @@ def test_the_borders_of_client_go(safe, unsafe):
         assert uniqueness(ClientGo, party_cuts=1, lease=lease, deadline=deadline, retry=retry) == expected
 
 
+@pytest.mark.parametrize(("deadline", "expected"), [(2001, "holds"), (2002, "violated")])
+def test_a_restart_can_write_unnoticed_at_the_end_of_a_second(deadline, expected):
+    """A candidate counts 4000 from the start of that second, and the leader 1000 + deadline from 999 later."""
+    faults = {"party_cuts": 1, "crashes": 1, "restarts": 1}
+    assert uniqueness(ClientGo, **faults, lease=4000, deadline=deadline, retry=1000) == expected
+
+
+def test_both_models_of_client_go_say_why_their_borders_differ(capsys):
+    def output(words: str, status: int) -> str:
+        assert main(["run", *words.split(), "n=2", "party_cuts=1", "--property", "uniqueness"]) == status
+        return " ".join(capsys.readouterr().out.split())
+
+    assert "a deadline precedes a takeover" in output("client-go lease=3s deadline=2s retry=1s", EXIT_OK)
+    assert "client-go, which puts the deadline first" in output("kubernetes lease_duration=3", EXIT_FAILED)
+    assert "warning" not in output("kubernetes lease_duration=4", EXIT_OK)
+
+
 def test_renewals_within_one_second_lose_a_lease_without_any_fault():
     assert uniqueness(ClientGo, lease=1000, deadline=800, retry=600) == "violated"
     assert uniqueness(ClientGo, lease=2000, deadline=800, retry=600) == "holds"

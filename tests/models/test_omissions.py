@@ -9,6 +9,11 @@ from conclave import check
     ("name", "fault", "words"),
     [
         ("latch", {"party_cuts": 1}, "Session.Done"),
+        ("latch", {"party_cuts": 1}, "etcd's Campaign"),
+        ("latch", {"party_cuts": 1}, "revokes its session"),
+        ("client-go", {}, "within the second of its last write"),
+        ("client-go", {}, "the holder's lease"),
+        ("kubernetes", {}, "the holder's lease"),
         ("lock", {"party_cuts": 1}, "health check"),
         ("lock", {"party_cuts": 1}, "later response"),
         ("redlock", {"store_crashes": 1}, "appendfsync always"),
@@ -21,6 +26,7 @@ from conclave import check
         ("lease", {}, "never loses the row"),
         ("patroni-timed", {"crashes": 1, "takeover_delay": 7}, "at most takeover_delay=7"),
         ("patroni-timed", {"crashes": 1}, "primary_start_timeout"),
+        ("patroni-timed", {"crashes": 1}, "primary_race_backoff"),
         ("read-lease", {"crashes": 1, "slow_links": 0}, "hibernate"),
     ],
 )
