@@ -585,6 +585,18 @@ def time_limit(draft: Draft) -> None:
     draft.parameters["leader_within"] = draft.patience + draft.rng.randint(0, 2 * draft.period)
 
 
+@feature
+def stale_leader(draft: Draft) -> None:
+    draft.parameters["cut_links"] = 1
+    draft.declare("claims", "('uniqueness', 'recovery', 'no stale leader')")
+
+
+@feature
+def deadlock(draft: Draft) -> None:
+    crashes(draft)
+    draft.declare("claims", "('uniqueness', 'no deadlock')")
+
+
 def _claim(draft: Draft, *formulas: str) -> None:
     """Add two of the formulas, with new predicates in place of p and q."""
     for formula in draft.rng.sample(formulas, 2):

@@ -20,7 +20,7 @@ _TURNED_OFF_BY = {
     "eager_steps": f"""{_LINK_FAULTS} {_OWN_CLOCKS} {_NEEDS_TICKS} capacity look_into_link empty_link
         message_for_another stall partitions pauses hangs suspends wrong_suspicions early_timeouts late_starts deaf_node
         own_meaning_of_alive party party_with_faults group_of_parties shared_variable step_of_another_process
-        random_choice growing_int""",
+        random_choice growing_int stale_leader""",
     "hulls": f"{_NEEDS_TICKS} timer coordination",
     "folded_links": f"""{_LINK_FAULTS} {_OWN_CLOCKS} {_OWN_DEADLINES} {_NEEDS_TICKS} capacity look_into_link stall hangs
         wrong_suspicions drift random_duration bound counter growing_int""",

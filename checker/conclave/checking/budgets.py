@@ -27,6 +27,12 @@ SETTLED_WORK = 12.0
 LASTING_LOOP_WORK = 3.0
 LASTING_LOOP_BYTES = 128 << 20
 
+# The search for a leader that leads forever beside its successor.
+
+STALE_LEADER_WORK = 1.5
+STALE_LEADER_STATES = 20_000
+"""After a search with more states or zones, random runs make better use of that work."""
+
 # Memory.
 
 RESERVED_BYTES = 180 << 20

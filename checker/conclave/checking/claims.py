@@ -4,7 +4,7 @@ from conclave.checking.decision import has_run
 from conclave.checking.evidence import Carries, OfStandIn, StandIn
 from conclave.language.formulas.formula import Formula, is_ctl
 from conclave.language.model import Model
-from conclave.language.properties import Property, Scope, TemporalProperty
+from conclave.language.properties import Property, TemporalProperty
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.election_properties import may_be_trivial
@@ -42,7 +42,7 @@ def _of_outcome(verdict: Verdict) -> Carries:
 def _of_state_property(model: Model, prop: Property, verdict: Verdict) -> Carries:
     if prop.is_witness and not verdict.is_final:
         return Carries.RUNS
-    needs_occasion = prop.scope is not Scope.ALWAYS or (prop.function is uniqueness and may_be_trivial(model))
+    needs_occasion = prop.needs_end_state or (prop.function is uniqueness and may_be_trivial(model))
     knows_all_states = verdict.engine in (EXPLORER, POR, BDD)
     return Carries.NON_VACUITY if needs_occasion and knows_all_states else Carries.NOTHING
 

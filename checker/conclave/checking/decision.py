@@ -86,7 +86,7 @@ def revise_limits(known: Verdict, evidence: BoundedBy | ForAnyStall | Widened | 
             extent = replace(folded.extent, limits=known.limits)
             wider = _with_weaker_assumptions(known, assumptions)
             wider = replace(wider, scope=folded.scope, extent=extent, vacuous=folded.vacuous)
-            wider = wider.revise_proof(bounded_by=others, failover=folded.failover)
+            wider = wider.revise_proof(bounded_by=others, failover=folded.failover, weak_suffices_for=frozenset())
             return revise_limits(known, Widened(wider, 1))
         case Widened(wider, factor, is_demanded):  # a whole check has listed the limits of this proof
             first = known if known.narrower is None else known.narrower
@@ -200,10 +200,13 @@ def _with_weaker_assumptions(proof: Verdict, assumptions: Iterable[Assumption]) 
 
 
 def _resting_on(verdict: Verdict, *others: Verdict) -> Verdict:
-    """A proof may also cover the runs of other proofs, so a rule is unused only if it is so in each."""
-    claims = (other for other in others if other.is_proof or other.lacks_witness)
+    """A proof may also cover the runs of other proofs, so it does without only what each of them does without."""
+    claims = [other for other in others if other.is_proof or other.lacks_witness]
     unused = verdict.unused_rules.intersection(*(claim.unused_rules for claim in claims))
-    return verdict if unused == verdict.unused_rules else verdict.revise_proof(unused_rules=unused)
+    weak = verdict.weak_suffices_for.intersection(*(claim.weak_suffices_for for claim in claims))
+    if unused == verdict.unused_rules and weak == verdict.weak_suffices_for:
+        return verdict
+    return verdict.revise_proof(unused_rules=unused, weak_suffices_for=weak)
 
 
 # Stand-ins.

@@ -245,16 +245,16 @@ def _require_coverage(check: CertificateCheck, model: Model, name: str, budget: 
     parts = [check.reason, *(f"about {limit.text}" for limit in limits if not limit.is_horizon)]
     if bounds := describe_bounds(check.limits):
         parts.append(f"up to the horizon: {bounds}")
+    parts += dict.fromkeys(f"assumed: {one.brief}" for one in assumed_urgency(request.model))
     return replace(check, reason="; ".join(parts))
 
 
 def _timing_limits(request: Request) -> tuple[Limit, ...]:
     budget = budget_of(request.model)
-    assumptions = list(assumed_urgency(request.model))
-    if budget is not None and timing_of(request.model).has_timeouts:
-        is_linear = any(not is_ctl(formula) for _, formula in request.selection.temporal)
-        assumptions += timing_assumptions(request.model, budget, is_linear)
-    return timing_limits(assumptions)
+    if budget is None or not timing_of(request.model).has_timeouts:
+        return ()
+    is_linear = any(not is_ctl(formula) for _, formula in request.selection.temporal)
+    return timing_limits(timing_assumptions(request.model, budget, is_linear))
 
 
 def _locate_model(name: str, certificate: Path) -> str:

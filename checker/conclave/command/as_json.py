@@ -19,6 +19,7 @@ from conclave.language.units import time_unit_of
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.cutoffs import Cutoff
 from conclave.semantics.results.election_properties import unclaimed_among
+from conclave.semantics.results.fairness import fairness_by_rule
 from conclave.semantics.results.verdict import Counterexamples, Run, Statistics, Verdict
 from conclave.semantics.traces.shown_variables import hidden_names
 from conclave.semantics.traces.trace import Trace
@@ -69,6 +70,7 @@ def run_as_dict(result: Run) -> dict[str, Any]:
     ]
     data["notes"] = list(result.remarks)
     data["assumptions"] = list(result.assumptions)
+    data["fairness"] = fairness_by_rule(result.model)
     data["warnings"] = [warning_as_dict(warning) for warning in result.warnings]
     data["not_claimed"] = unclaimed_among(type(result.model), [*data["properties"]])
     data["not_checked"] = dict(result.left_out)

@@ -17,10 +17,15 @@ from conclave.base.text import Context, Summarized, Text, brief_of, render
 from conclave.command.terminal import labeled
 from conclave.language.classes.bound_rules import Expiry
 from conclave.language.diagnostics.source_positions import is_shipped_model
+from conclave.language.election import Election
+from conclave.language.model import Model
+from conclave.language.properties import NO_DEADLOCK
 from conclave.semantics.results.assumptions import Assumption, AssumptionKind
 from conclave.semantics.results.covering import describe_limits
 from conclave.semantics.results.cutoffs import CutoffKind
 from conclave.semantics.results.election_properties import unclaimed_among
+from conclave.semantics.results.fairness import fairness_by_rule
+from conclave.semantics.results.model_properties import has_own_property, temporal_properties
 from conclave.semantics.results.notes import AlmostSureNote, AssumptionNote, AuthorNote, DetailNote, TimeNote
 from conclave.semantics.results.scope_text import DETAILS_OF_SEARCH, Method, describe_runs, summarize_runs
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
@@ -88,9 +93,20 @@ def notes_text(result: Run, verbose: bool = False) -> str:
         notes.remove(result.failover.note)
     if unclaimed := unclaimed_among(type(result.model), [verdict.property for verdict in result.verdicts]):
         notes.insert(0, f"not claimed by the model: {', '.join(unclaimed)}; the algorithm does not promise this")
+    notes += _terminal_states(result)
     if verbose:
         return labeled("note", *dict.fromkeys(notes))
     return labeled("note", *brief_notes([note for note in notes if not isinstance(note, details)]))
+
+
+def _terminal_states(result: Run) -> Iterator[str]:
+    """Say that a plain model can stop. The standard properties of an election judge its terminal states."""
+    model = result.model
+    if isinstance(model, Election) or result.figures is None or not result.figures.terminal or result.is_inexact:
+        return
+    is_asked = any(verdict.property == NO_DEADLOCK.name for verdict in result.verdicts)
+    if not (result.refuted or is_asked or has_own_property(model, NO_DEADLOCK.name)):
+        yield "a run can end in a terminal state, with no step enabled; if that is a bug: --property no_deadlock"
 
 
 def brief_notes(notes: Sequence[str]) -> list[str]:
@@ -199,7 +215,20 @@ def _environment_phrases(result: Run) -> list[str]:
 def _explained_assumptions(result: Run, proofs: Sequence[Verdict]) -> str:
     phrases = _phrases(proofs, lambda proof: (one.phrase for one in _listed_assumptions(proof)), set())
     general = [line for line in _environment_phrases(result) if line not in phrases]
-    return labeled("assumed", *general, *named_lines(phrases, [v.property for v in proofs if v.is_proof]))
+    named = named_lines(phrases, [v.property for v in proofs if v.is_proof])
+    return labeled("assumed", *general, *named, _fairness_text(result.model, proofs))
+
+
+def _fairness_text(model: Model, proofs: Sequence[Verdict]) -> str:
+    """Return the fairness of all rules, if a proof is about runs."""
+    names = [proof.property for proof in proofs]
+    if not any(prop.name in names for prop in temporal_properties(model, names)):
+        return ""
+    rules: dict[str, list[str]] = {}
+    for rule, fairness in fairness_by_rule(model).items():
+        rules.setdefault(fairness, []).append(rule)
+    groups = "; ".join(f"{fairness} for {', '.join(alike)}" for fairness, alike in rules.items())
+    return groups and f"fairness: {groups}"
 
 
 def _brief_assumptions(result: Run, proofs: Sequence[Verdict]) -> str:

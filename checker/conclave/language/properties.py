@@ -132,6 +132,11 @@ class Property:
         return not self.is_witness and not self.is_about_steps
 
     @property
+    def needs_end_state(self) -> bool:
+        """Whether it is vacuous unless some quiescent or terminal state is reachable."""
+        return self.scope is not Scope.ALWAYS and self.function is not no_deadlock
+
+    @property
     def told_by(self) -> Callable[[Any], str] | None:
         describer: Callable[[Any], str] | None = getattr(self.function, DESCRIBER, None)
         return describer
@@ -153,6 +158,16 @@ def no_model_error(m: Any) -> bool:
 
 NO_MODEL_ERROR = Property("no model error", Scope.ALWAYS, no_model_error)
 """A trivial invariant. Checking it still finds model errors, since every check looks for those."""
+
+
+@told_by(lambda m: "no step is enabled")
+def no_deadlock(m: Any) -> bool:
+    """Some step is enabled in every reachable state."""
+    return False
+
+
+NO_DEADLOCK = Property("no deadlock", Scope.STUCK, no_deadlock)
+"""Every terminal state violates it. Many models end by design, so it is checked only if it is named or claimed."""
 
 
 @dataclass(frozen=True)

@@ -158,6 +158,7 @@ BOUNDS = ["within(self.net.count(0, 1) < 2)", "within(self.has_room())", "k = se
 @pytest.mark.parametrize("bound", BOUNDS)
 def test_a_bound_that_stops_time_is_named_with_its_effect(bound):
     source = BOUNDED_LINK.format(bound=bound, patience=200)
-    line = explore(source).verdict("uniqueness").limit_qualifier
-    assert line.startswith(" while ")
-    assert "no message later than the bound on its link allows" in line and "steps that are never late" in line
+    proof = explore(source).verdict("uniqueness")
+    line = proof.limit_qualifier
+    assert line.startswith(" while ") and any("never late" in one.brief for one in proof.assumptions)
+    assert "no message later than the bound on its link allows" in line and "never late" not in line

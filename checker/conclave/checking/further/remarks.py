@@ -12,12 +12,14 @@ from conclave.checking.knowledge.reachable_parties import assumed_reachable
 from conclave.checking.timing.urgency import assumed_clocks, assumed_delays, assumed_urgency
 from conclave.language.data.lifted_bounds import first_gap, with_gap_limit
 from conclave.language.data.types import OutOfRange
+from conclave.language.formulas.formula import is_ctl, is_reachability_only
 from conclave.language.model import Model
 from conclave.language.timeouts.budget import has_timeouts
 from conclave.language.timers import bound_timers
 from conclave.semantics.compiler.access_log import CompiledSteps
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.assumptions import AssumptionKind
+from conclave.semantics.results.fairness import strong_fairness, strongly_fair_rules
 from conclave.semantics.results.limits import ROOM_FOR_DUPLICATES, chosen_among
 from conclave.semantics.results.verdict import Outcome, Run
 from conclave.semantics.traces.trace_text import join_with_and, join_with_or
@@ -43,6 +45,18 @@ def remarks(check: Check, compiled: Sequence[CompiledSteps]) -> Iterator[Evidenc
         yield from _timing_by_hand(check)
         knowledge = [*assumed_knowledge(result.model, compiled), *assumed_omissions(result.model)]
         yield from (Assumed(proof.property, knowledge) for proof in check.proofs)
+
+
+def assumed_strong_fairness(check: Check) -> Iterator[Assumed]:
+    """Name the strongly fair rules, except those for which a proof is known to need only weak fairness."""
+    strong = [rule.name for rule in strongly_fair_rules(check.request.model)]
+    formulas = {prop.name: formula for prop, formula in check.request.selection.temporal}
+    for proof in check.proofs:
+        formula = formulas.get(proof.property)
+        if formula is None or (is_ctl(formula) and is_reachability_only(formula)):
+            continue
+        if needed := [name for name in strong if name not in proof.weak_suffices_for | proof.unused_rules]:
+            yield Assumed(proof.property, strong_fairness(needed))
 
 
 def _hints(check: Check) -> list[str]:

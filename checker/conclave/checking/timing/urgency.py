@@ -59,15 +59,13 @@ def assumed_clocks(model: Model) -> Iterator[Assumption]:
 
 def assumed_urgency(model: Model) -> Iterator[Assumption]:
     names = [rule.name for rule in prompt_rules(model)]
-    condition = "steps that are never late"
     text = f"no time passes while {join_with_or(names)} is enabled (prompt=True), so late steps are not checked"
     unless_paused = ""
     if model.parameters.get("pauses"):
         unless_paused = " unless paused"
-        condition += " unless their node is paused"
         text += ", except those of a paused node"
     elif isinstance(model, Clocks):
         text += "; pauses=1 makes a node late"
     by_name = f"{join_with_and(names)} {'is' if len(names) == 1 else 'are'} never late{unless_paused}"
     brief = f"nodes act at once{unless_paused}" if is_shipped_model(type(model)) else by_name
-    return (Assumption(AssumptionKind.PROMPT, name, text=text, condition=condition, brief=brief) for name in names)
+    return (Assumption(AssumptionKind.PROMPT, name, text=text, brief=brief) for name in names)

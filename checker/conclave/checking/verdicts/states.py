@@ -280,7 +280,7 @@ def vacuity_reason(exploration: Exploration, k: int, prop: Property) -> str | No
     search = exploration.search
     if prop.scope is Scope.QUIESCENT and search.quiescent_states == 0:
         return f"no quiescent state is reachable{_horizon_suffix(exploration)}"
-    if prop.scope is Scope.STUCK and search.terminal_states == 0:
+    if prop.scope is Scope.STUCK and prop.needs_end_state and search.terminal_states == 0:
         return f"no terminal state is reachable{_horizon_suffix(exploration)}"
     if prop.lacking is not None and exploration.system.predicates[k].is_always_true:
         return prop.lacking.missing

@@ -40,6 +40,7 @@ from conclave.language.timeouts.settling import tying_timeouts
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.results.election_properties import describe_standard_goal
+from conclave.semantics.results.fairness import strongly_fair_rules
 from conclave.semantics.results.reasons import detail
 from conclave.semantics.results.safeguards import Safeguard
 from conclave.semantics.results.verdict import Outcome, Stop, Verdict, VerdictBuilder, met_initially
@@ -90,6 +91,12 @@ def temporal_verdict(runs: RunGraph, prop: TemporalProperty, formula: Formula, b
         formula = resolve_atoms(runs.model, formula)
         choices = assumed_choices(runs, formula, valuation_of(runs, formula))
         verdict = verdict.revise_proof(assumptions=(*verdict.assumptions, *choices))
+    if verdict.outcome is Outcome.HOLDS and prop is not NO_STARVED_TIMEOUT and strongly_fair_rules(runs.model):
+        from conclave.checking.verdicts.weak_fairness import rules_that_may_be_weak
+
+        resolved = resolve_atoms(runs.model, formula)
+        weak = rules_that_may_be_weak(runs, lambda weakened: decide(weakened, resolved).holds)
+        verdict = verdict.revise_proof(weak_suffices_for=weak)
     # ``further/tied_outages.py`` and ``isolated_failover.py`` need the figure even if recovery is not checked.
     needs_figure = timing.leader_within is not None or variant_of(runs.model).counts_isolation
     has_figure = prop.function is recovery or (prop is NO_STARVED_TIMEOUT and needs_figure)

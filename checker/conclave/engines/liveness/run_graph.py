@@ -11,6 +11,7 @@ A cycle of normalized states may stand for a run whose counters grow forever. Su
 
 from __future__ import annotations
 
+import copy
 import time
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
@@ -163,6 +164,16 @@ class RunGraph:
     @cached_property
     def fairness(self) -> FairnessGroups:
         return self.labels.fairness()
+
+    def with_weak_fairness(self, rules: frozenset[str]) -> RunGraph:
+        """Return the same graph, in which these strongly fair rules are only weakly fair."""
+        weakened = copy.copy(self)
+        weakened.labels = copy.copy(self.labels)
+        weakened.labels.weakened = rules
+        weakened._variants = {}
+        for cached in ("fairness", "weaker_fairness", "ltl_graph"):
+            vars(weakened).pop(cached, None)
+        return weakened
 
     @cached_property
     def trimmed(self) -> Trimmed:

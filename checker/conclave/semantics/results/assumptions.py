@@ -47,6 +47,8 @@ class AssumptionKind(Enum):
     WAITS = "timeouts wait"
     FAIR_CHOICES = "fair choices"
     """Only the state graph shows that a proof needs this, so only suites of the explorer store it."""
+    STRONG_FAIRNESS = "strong fairness"
+    """A proof has this unless its state graph shows that weak fairness suffices. Suites do not store this."""
     PROMPT = "prompt"
     SHORT_DELAYS = "short delays"
     """A bound on a link cuts off an urgent step, and so limits how late a message can be."""
@@ -123,6 +125,7 @@ UNSTORED_KINDS = (
     AssumptionKind.DELAY,
     AssumptionKind.CLOCKS_RUN_ON,
     AssumptionKind.READS_INITIAL_FAULTS,
+    AssumptionKind.STRONG_FAIRNESS,
 )
 """Suites and ``diff`` do not count them when they ask whether a proof has become weaker."""
 

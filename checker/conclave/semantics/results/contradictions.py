@@ -31,7 +31,7 @@ def contradictions(result: Run, cross_checks: Sequence[Verdict]) -> Iterator[Con
     violate a property and fail later. No counterexample to a state property may be shorter than a shortest one.
     """
     primary = {verdict.property: verdict for verdict in result.verdicts}
-    scopes = {prop.name: prop.scope for prop in state_properties(result.model)}
+    scopes = {prop.name: prop.scope for prop in state_properties(result.model, [*primary])}
     by_property: dict[str, list[Verdict]] = {}
     for verdict in cross_checks:
         by_property.setdefault(verdict.property, []).append(verdict)

@@ -7,6 +7,7 @@ from conclave.language.classes.marks import RULE_MARK, mark_of
 from conclave.language.election import Election
 from conclave.language.model import Model
 from conclave.language.properties import (
+    NO_DEADLOCK,
     NO_MODEL_ERROR,
     Property,
     TemporalProperty,
@@ -19,16 +20,22 @@ from conclave.language.properties import (
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.results.election_properties import (
     NO_DEPOSAL,
+    NO_STALE_LEADER,
+    OPTIONAL_CLAIMS,
     STABILITY,
-    claims_stability,
+    claims_by_name,
     election_properties,
     normalize_property_name,
 )
 from conclave.semantics.traces.step_properties import step_properties_of
 
 
-def state_properties(model: Model) -> list[Property]:
-    return [*election_properties(type(model))[0], *_time_limits(model), *disambiguate(model, invariants_of(model))]
+def state_properties(model: Model, asked: Sequence[str] = ()) -> list[Property]:
+    """*no deadlock* is among them on request, unless the model has a property of that name."""
+    standard = [*election_properties(type(model))[0], *_time_limits(model)]
+    if _is_wanted(model, NO_DEADLOCK.name, asked):
+        standard.append(NO_DEADLOCK)
+    return [*standard, *disambiguate(model, invariants_of(model))]
 
 
 def _time_limits(model: Model) -> list[Property]:
@@ -47,21 +54,23 @@ def step_and_reachability_properties(model: Model) -> list[Property]:
 def temporal_properties(model: Model, asked: Sequence[str] = ()) -> list[TemporalProperty]:
     """Those of ``specs/operation.py`` are among them on request, unless the model has a property of their name."""
     standard = election_properties(type(model))[1]
-    if wanted := _wanted_on_request(model, asked):
+    on_request = (STABILITY, NO_DEPOSAL, NO_STALE_LEADER) if isinstance(model, Election) else ()
+    if wanted := [name for name in on_request if _is_wanted(model, name, asked)]:
         from conclave.specs import operation
 
         standard += [prop for prop in temporal_in(operation) if prop.name in wanted]
     return [*standard, *disambiguate(model, temporal_of(model))]
 
 
-def _wanted_on_request(model: Model, asked: Sequence[str]) -> list[str]:
-    if not isinstance(model, Election):
-        return []
-    names = {normalize_property_name(str(name)) for name in asked}
-    if claims_stability(type(model)):
-        names.add(STABILITY)
-    marks = {name: mark_of(type(model), name.replace(" ", "_")) for name in names & {STABILITY, NO_DEPOSAL}}
-    return [name for name, mark in marks.items() if mark is None or mark.kind == RULE_MARK]
+def _is_wanted(model: Model, name: str, asked: Sequence[str]) -> bool:
+    is_named = any(normalize_property_name(str(one)) == name for one in asked)
+    is_claimed = name in OPTIONAL_CLAIMS and claims_by_name(type(model), name)
+    return (is_named or is_claimed) and not has_own_property(model, name)
+
+
+def has_own_property(model: Model, name: str) -> bool:
+    mark = mark_of(type(model), name.replace(" ", "_"))
+    return mark is not None and mark.kind != RULE_MARK
 
 
 def disambiguate[P: (Property, TemporalProperty)](model: Model, properties: Sequence[P]) -> list[P]:

@@ -28,7 +28,7 @@ def state_vacuity(proved: Proved, prop: Property | TemporalProperty) -> str | No
     """Return why a state property holds vacuously, if it does. ``VacuityCheck`` has the temporal ones."""
     if not isinstance(prop, Property) or prop is NO_MODEL_ERROR:
         return None
-    if prop.name in proved.vacuous and prop.scope is not Scope.ALWAYS:
+    if prop.name in proved.vacuous and prop.needs_end_state:
         kind = "quiescent" if prop.scope is Scope.QUIESCENT else "terminal"
         return f"no {kind} state is reachable"
 

@@ -71,6 +71,8 @@ class Labels:
         beyond: the steps that a bound cuts off. Their labels come last, starting at ``self.steps``.
         """
         self.system = system
+        self.weakened: frozenset[str] = frozenset()
+        """The strongly fair rules that count as weakly fair."""
         # A key combines a label and a message, as ``label * span + message``.
         self._span = 1 if messages is None else int(messages.max(initial=0)) + 1
         self._tells_heads = messages is not None
@@ -119,6 +121,7 @@ class Labels:
             if not rule.is_fair or message == not_due:
                 continue
             key = self._choice_key(block, label, message)
+            kind = Fairness.WEAK if rule.name in self.weakened else rule.fairness
 
             group = rule.fairness_group(block.arguments)
             if self.system.ignored and (is_tick(rule) or block.queue is not None):
@@ -131,13 +134,13 @@ class Labels:
             elif (
                 growing and self._tells_message(block) and (erased := _without_counters(growing, block, label, message))
             ):
-                if rule.fairness is not Fairness.STRONG:
+                if kind is not Fairness.STRONG:
                     continue
                 key = (*key[:2], *erased)  # the rule and its parameters, with the erased message
 
             if key not in groups:
                 groups[key] = len(kinds)
-                kinds.append(rule.fairness)
+                kinds.append(kind)
             group_of_label[index] = groups[key]
         return FairnessGroups(group_of_label, tuple(kinds))
 

@@ -307,7 +307,7 @@ class ZoneFindings:
             return self._violation(prop, int(violating[0]))
 
         vacuous = None
-        if not locations.size:
+        if prop.needs_end_state and not locations.size:
             vacuous = f"no {'quiescent' if prop.scope is Scope.QUIESCENT else 'terminal'} state is reachable"
             vacuous += " before the horizon" if self.builder.extent.horizon else ""
         elif prop.lacking is not None and self._space.system.predicates[k].is_always_true:
