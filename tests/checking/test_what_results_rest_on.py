@@ -96,11 +96,11 @@ def test_a_proof_names_the_strong_fairness_that_it_needs():
 
 
 @pytest.mark.parametrize("group", ["", " per rule", " per node", " per rule and node"])
-@pytest.mark.parametrize("guard", ["self.is_open and ", ""])
+@pytest.mark.parametrize("guard", ["(self.is_open)", "True"])
 def test_strong_fairness_is_named_exactly_if_the_weak_model_fails(guard, group):
-    source = DOOR.replace("self.is_open and ", guard)
-    strong = source.replace('Node, fair="strong"', f'Node, fair="strong{group}"')
-    weak = check(load_class(strong.replace('"strong', '"weak')), n=3)
+    source = edited(DOOR, "self.is_open and", f"{guard} and")
+    strong = edited(source, 'Node, fair="strong"', f'Node, fair="strong{group}"')
+    weak = check(load_class(edited(source, 'Node, fair="strong"', f'Node, fair="weak{group}"')), n=3)
     assert bool(strongly_fair(check(load_class(strong), n=3).verdict("termination"))) == bool(weak.violated)
 
 
@@ -146,3 +146,9 @@ def test_a_stale_leader_is_noted_and_fails_only_if_claimed(steps_down):
 
     claimed = load_class(edited(SUCCESSOR, '"recovery"', '"no stale leader"'))
     assert check(claimed, n=2, cut_links=2, steps_down=steps_down).holds == steps_down
+
+
+def test_a_stale_leader_is_noted_in_a_model_with_stalls():
+    timed = edited(SUCCESSOR, "@rule\n    def take_over", "@timeout(after=2)\n    def take_over")
+    timed = edited(timed, "rule, when", "rule, timeout, when")
+    assert STALE_LEADER in check(load_class(timed), n=2, cut_links=2, slow_links=1).notes

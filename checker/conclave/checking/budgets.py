@@ -31,7 +31,7 @@ LASTING_LOOP_BYTES = 128 << 20
 
 STALE_LEADER_WORK = 1.5
 STALE_LEADER_STATES = 20_000
-"""After a search with more states or zones, random runs make better use of that work."""
+"""With more states or zones, random runs make better use of that work."""
 
 # Memory.
 

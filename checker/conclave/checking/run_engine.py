@@ -33,12 +33,13 @@ from conclave.checking.decision import decide
 from conclave.checking.dispatch import dispatch
 from conclave.checking.engine import engines
 from conclave.checking.evidence import only_runs
-from conclave.checking.plan import follow_plan
+from conclave.checking.plan import follow_plan, with_stale_leader
 from conclave.checking.scopes.beside import SideSearches
 from conclave.checking.time_method import Drift, Fallback, method_of_timed_runs, time_method
 from conclave.language.classes.bytecode import is_user_class
 from conclave.language.diagnostics.warnings import sorted_warnings, warnings_of
 from conclave.language.properties import NO_MODEL_ERROR
+from conclave.language.timeouts.parameters import SLOW_LINKS
 from conclave.refuting.first_runs.first_runs import take_first_runs
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.request import Request
@@ -145,6 +146,8 @@ def _check_in_steps(request: Request, name: str, supervisor: Supervisor) -> Run:
         from conclave.checking.further.initial_goals import initial_goals
 
         result = note_marks(decide(result, initial_goals(request, result)), "initial states")
+    if request.model.parameters.get(SLOW_LINKS):
+        result = with_stale_leader(request, result, dispatch)
     return _explain_unknowns(result, request, name)
 
 

@@ -4,6 +4,6 @@ A question takes a ``Check``, searches variants of its model with ``asking/searc
 no verdict: ``decision.py`` does. To add one, give it a file here and a line in ``plan_of``. If it leaves a limit,
 ``cutoffs.py`` has to list that.
 
-``changing_leaders.py`` and ``stale_leader.py`` come last, after the wider scopes of ``scopes/``.
+``stale_leader.py`` follows the plan. ``changing_leaders.py`` comes last, after the wider scopes of ``scopes/``.
 ``initial_goals.py`` is asked even if the plan has not ended, by ``run_engine.py``.
 """
