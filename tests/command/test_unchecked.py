@@ -92,6 +92,9 @@ def test_each_row_names_its_properties(tmp_path: Path) -> None:
     table = check_faults(written(tmp_path, SEAT.format(claims="")), n=2)
     assert table.row("no fault").result_text.endswith("(checked: uniqueness, termination, recovery)")
     assert "no effect on the model: it never asks suspects" in table.row("wrong suspicion").result_text
+    idle = sum("no effect" in row.result_text or "never enabled" in row.result_text for row in table.rows)
+    holding = sum(row.result_text.startswith("holds") for row in table.rows) - idle
+    assert table.summary.startswith(f"{holding} hold") and table.summary.endswith(f"{idle} without effect")
     assert table.row("crash").result_text.startswith("recovery violated")
     assert table.coverage[0] == "properties of every row: uniqueness, validity, termination, recovery"
     assert table.coverage[1].startswith("not checked: no dead leader, agreement")

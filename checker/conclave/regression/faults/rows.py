@@ -189,6 +189,11 @@ class FaultRow:
         return BOUNDED_SIGN if self.bounded_by and self.outcome is Outcome.HOLDS else self.outcome.sign
 
     @property
+    def has_no_effect(self) -> bool:
+        """Whether the row holds only because its fault never happens, or changes nothing."""
+        return self.holds and bool(self.never_enabled or self.why_idle)
+
+    @property
     def checked(self) -> list[str]:
         """The properties that have a verdict in this row, except for "no model error"."""
         return [name for name in (*self.holding, *self.violated, *self.undecided) if name != NO_MODEL_ERROR.name]
@@ -283,10 +288,11 @@ class FaultTable:
 
     @property
     def summary(self) -> str:
-        """The number of rows with each outcome: "3 hold, 2 violated, 1 unknown"."""
+        """The number of rows with each outcome: "3 hold, 2 violated, 1 without effect"."""
+        tested = [row for row in self.rows if row.sign != VACUOUS_SIGN and not row.has_no_effect]
         parts = []
         for outcome in Outcome:
-            count = sum(row.outcome is outcome and row.sign != VACUOUS_SIGN for row in self.rows)
+            count = sum(row.outcome is outcome for row in tested)
             if count > 1 and outcome is Outcome.HOLDS:
                 parts.append(f"{count} hold")
             elif count > 1 and outcome is Outcome.MODEL_ERROR:
@@ -295,6 +301,8 @@ class FaultTable:
                 parts.append(f"{count} {outcome.value}")
         if vacuous := sum(row.sign == VACUOUS_SIGN for row in self.rows):
             parts.append(f"{vacuous} vacuous")
+        if idle := sum(row.has_no_effect for row in self.rows):
+            parts.append(f"{idle} without effect")
         return ", ".join(parts)
 
     @property
