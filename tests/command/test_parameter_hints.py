@@ -66,3 +66,16 @@ def test_one_parameter_for_crashes_and_restarts_has_an_effect(outages):
             return self.leads[i]
 
     assert not idle_parameters(check(Served, outages=outages))
+
+
+def test_a_list_of_truth_values_is_a_range():
+    ranges = parse_ranges(Knobs, ["fixed=off,true,false", "size=1..2"])
+    assert [*ranges.items()] == [("fixed", ["false", "true"]), ("size", [1, 2])]
+    for text, problem in ("fixed=false,maybe", "not 'maybe'"), ("fixed=true,size=2", "separate parameters by spaces"):
+        with pytest.raises(UsageError, match=problem):
+            parse_ranges(Knobs, [text])
+
+
+def test_lists_give_a_grid(capsys):
+    assert main(["run", "chang-roberts", "n=2", "order=fifo,any", "--property", "uniqueness"]) == 0
+    assert "order=fifo  ✓\n  order=any   ✓" in capsys.readouterr().out

@@ -306,7 +306,7 @@ def _check_and_print(args: argparse.Namespace, limits: ExpressionLimits, on_resu
 
 def _parse_grid(args: argparse.Namespace, model: type[Model]) -> Grid | None:
     """Return the configurations to check if a parameter is a range, such as ``n=2..5``, and otherwise None."""
-    if not any(".." in assignment for assignment in args.parameters):
+    if not any(".." in assignment or "," in assignment for assignment in args.parameters):
         return None
     from conclave.regression.suites.grid import Grid, parse_ranges
 

@@ -1,4 +1,4 @@
-"""Ranges of parameters, such as ``answer=1..5 latency=0..2``, as a suite without a file, with a cell for each case.
+"""Ranges of parameters, such as ``n=2..5 locked=false,true``, as a suite without a file, with a cell for each case.
 
 ``parse_ranges`` gives the values of each range, and a ``Grid`` makes a configuration of each combination. Once it is
 checked, a ``Cell`` has its result, and says whether that passes.
@@ -7,6 +7,7 @@ checked, a ``Cell`` has its result, and says whether that passes.
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
+from enum import Enum
 from fractions import Fraction
 from itertools import product
 from math import prod
@@ -17,6 +18,7 @@ from conclave.base.exact import exact
 from conclave.base.text import Text
 from conclave.language.model import Model
 from conclave.language.parameter_text import parse_parameters
+from conclave.language.params import PerNodeParameter
 from conclave.language.time_values import as_intended, has_unit, range_in_model_unit, shown_as_given
 from conclave.language.timeouts.rates import RATE_UNITS
 from conclave.regression.suites.evidence import skipped_properties
@@ -34,12 +36,34 @@ _NUMBER = r"\d(?:_?\d){0,9}(?:\.\d{1,10})?"
 _RANGE = re.compile(rf"(-?{_NUMBER})\.\.(-?{_NUMBER})(?::({_NUMBER}))?")
 _PARTS = re.compile(r"([^:]+?)\.\.([^:]+)(?::([^:]+))?")
 
-Point = tuple[float, ...]
+Point = tuple[float | str, ...]
 """A value of each range."""
 
 
-def parse_ranges(model: type[Model], assignments: Sequence[str]) -> dict[str, list[float]]:
+def parse_ranges(model: type[Model], assignments: Sequence[str]) -> dict[str, Sequence[float | str]]:
     """Return the ranges among the assignments. Raise ``UsageError`` for a wrong one, or for too many cells."""
+    choices = _parse_choices(model, assignments)
+    ranges = {**choices, **_parse_numbers(model, assignments, prod(map(len, choices.values())))}
+    names = (assignment.partition("=")[0] for assignment in assignments)
+    return {name: ranges[name] for name in names if name in ranges}
+
+
+def _parse_choices(model: type[Model], assignments: Sequence[str]) -> dict[str, list[str]]:
+    """Return the lists such as ``order=fifo,any``. In any other parameter, a comma is a part of the value."""
+    choices = {}
+    for assignment in assignments:
+        name, _, text = assignment.partition("=")
+        parameter = model.declared_parameters.get(name)
+        if parameter is None or isinstance(parameter, PerNodeParameter) or "," not in text:
+            continue
+        if isinstance(parameter.default, bool | Enum):
+            if text.endswith(",") or "=" in text:
+                raise UsageError(f"{assignment}: separate parameters by spaces, and values by commas without spaces")
+            choices[name] = [*dict.fromkeys(parameter.show(parameter.parse(word)) for word in text.split(","))]
+    return choices
+
+
+def _parse_numbers(model: type[Model], assignments: Sequence[str], other_cells: int) -> dict[str, list[float]]:
     ranges = {}
     with_units = set()
     for assignment in assignments:
@@ -68,7 +92,7 @@ def parse_ranges(model: type[Model], assignments: Sequence[str]) -> dict[str, li
         scale = exact(RATE_UNITS.get(unit, 1))
         ranges[name] = first * scale, step * scale, (last - first) // step + 1
 
-    count = prod(length for _, _, length in ranges.values())
+    count = other_cells * prod(length for _, _, length in ranges.values())
     if count > MAX_CELLS:
         problem = f"the ranges have {count} cells, and at most {MAX_CELLS} are checked"
         raise UsageError(f"{problem}: add a step, as in 100..400:50")
@@ -164,7 +188,7 @@ class Grid:
 
     model: str
     assignments: Sequence[str]
-    ranges: Mapping[str, Sequence[float]]
+    ranges: Mapping[str, Sequence[float | str]]
     cells: dict[Point, Cell] = field(init=False)
 
     def __post_init__(self) -> None:
@@ -202,10 +226,12 @@ class Grid:
         """Return the failing cell with the most neighbors that hold. Its counterexample shows the limit best."""
 
         def holding_neighbors(point: Point) -> int:
-            steps = ((k, axis[1] - axis[0]) for k, axis in enumerate(self.ranges.values()) if len(axis) > 1)
-            shifts = ((k, sign * step) for k, step in steps for sign in (-1, 1))
-            neighbors = (self.cells.get((*point[:k], point[k] + shift, *point[k + 1 :])) for k, shift in shifts)
-            return sum(cell is not None and cell.outcome is Outcome.HOLDS for cell in neighbors)
+            neighbors: list[Cell] = []
+            for k, axis in enumerate(self.ranges.values()):
+                place = axis.index(point[k])
+                adjacent = (axis[other] for other in (place - 1, place + 1) if 0 <= other < len(axis))
+                neighbors += (self.cells[*point[:k], value, *point[k + 1 :]] for value in adjacent)
+            return sum(cell.outcome is Outcome.HOLDS for cell in neighbors)
 
         failing = [point for point, cell in self.cells.items() if cell.failures]
         return self.cells[max(failing, key=holding_neighbors)] if failing else None
