@@ -25,7 +25,7 @@ If clocks drift, ``drift/`` takes several copies of the model through steps 2 to
 ``timed_cluster.py`` decides what a cluster does for a model with durations.
 ``zone_checkpoint.py`` keeps the searches of zones that ``--checkpoint`` saves.
 ``settings/`` finds the safe durations of a model, as a formula or by samples.
-``isolated_failover.py`` measures the time without a working leader while a node is cut off, paused or partitioned.
+``isolated_failover.py`` measures the time without a working leader while a fault isolates a node.
 ``verify_certificate.py`` checks a stored proof.
 
 What nobody has asked for has a limit in ``budgets.py``. Give a new search ``max_states``, or run it within

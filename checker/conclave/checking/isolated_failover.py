@@ -34,7 +34,7 @@ from conclave.semantics.traces.replay import ReplayError
 from conclave.semantics.traces.starved_timeouts import NO_STARVED_TIMEOUT
 from conclave.semantics.traces.trace import Trace
 
-_LEFT_OUT = {SLOW_LINKS: "stall", "hangs": "hang", "broken_links": "broken link", "wrong_suspicions": "wrong suspicion"}
+_LEFT_OUT = {SLOW_LINKS: "stall", "hangs": "hang", "wrong_suspicions": "wrong suspicion"}
 """The other temporary faults. The time would be as long as they last."""
 _LONGER_PAUSE = 4
 """If the default limit of a pause has ended the longest period, the second search has so many times that limit."""

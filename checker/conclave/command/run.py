@@ -351,7 +351,7 @@ def _add_hints(args: argparse.Namespace, request: Request, result: Run) -> Run:
 
 
 def _add_isolated_failover(args: argparse.Namespace, request: Request, result: Run) -> Run:
-    """Add the longest time without a working leader while a node is cut off, paused or partitioned.
+    """Add the longest time without a working leader while a fault isolates a node.
 
     Other engines find no failover time, and a check without such a fault should not pay for the import.
     """

@@ -1,18 +1,21 @@
 """What a leader needs of the other nodes, as far as a model's ``can_elect`` tells.
 
 A *quorum* is a set of nodes with which ``can_elect`` would hold if all others were down and unreachable. The compiler
-has its own definitions of ``can_elect_among`` and ``needs_of_leader``, in ``semantics/compiler/quorums.py``.
+has its own definitions of the functions that predicates call, in ``semantics/compiler/quorums.py``.
 """
 
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from itertools import combinations, islice, permutations
-from typing import Any, NamedTuple
+from typing import Any, NamedTuple, cast
 
 from conclave.language.classes.bytecode import is_environment_class
-from conclave.language.classes.model_state import in_state
+from conclave.language.classes.model_state import in_state, plain_value
 from conclave.language.classes.referenced_names import reachable_names
-from conclave.language.communication import has_deciding_party, nodes_use_links
+from conclave.language.communication import has_deciding_party, nodes_use_links, stores_of
+from conclave.language.data.types import IntType
 from conclave.language.election import Election
+from conclave.language.timeouts.parameters import SLOW_LINKS
+from conclave.language.timeouts.timing import timing_of
 
 LOST_LINKS = ("broken", "cut_for_good")
 """The variables in which a model may look up whether a link works."""
@@ -30,6 +33,8 @@ class LeaderNeeds(NamedTuple):
     followers: it serves the other nodes over its links, and the model has no store at all.
     is_forwarded: the model has its own ``can_hear``, so other nodes may forward the leader's messages.
     stores_may_crash: the model has the variable ``party_is_up``.
+    stores: those that are external processes.
+    links_may_stall: ``slow_links`` is on.
     """
 
     quorum: bool
@@ -37,6 +42,8 @@ class LeaderNeeds(NamedTuple):
     followers: bool
     is_forwarded: bool
     stores_may_crash: bool
+    stores: tuple[int, ...]
+    links_may_stall: bool
 
 
 def needs_of_leader(m: Election) -> LeaderNeeds:
@@ -50,6 +57,8 @@ def needs_of_leader(m: Election) -> LeaderNeeds:
             followers=not has_store and uses_links,
             is_forwarded=cls.can_hear is not Election.can_hear,
             stores_may_crash="party_is_up" in m.variables,
+            stores=stores_of(m) if has_store else (),
+            links_may_stall=bool(m.parameters.get(SLOW_LINKS)),
         )
     needs: LeaderNeeds = vars(m)[_NEEDS]
     return needs
@@ -73,6 +82,22 @@ def can_elect_among(m: Any, is_member: Sequence[bool]) -> bool:
         return bool(m.can_elect())
     finally:
         assign(was_alive, is_lost=False)
+
+
+def is_stalled(m: Any, source: int, target: int) -> bool:
+    """Return whether a stall holds back the messages from one process to another."""
+    if hasattr(m, "__is_stalled__"):  # executable nodes have their own clock
+        return bool(m.__is_stalled__(source, target))
+    places = stall_places(m, source, target)
+    return any(cast("Any", plain_value(m, name))[row][column] for name, (row, column) in places)
+
+
+def stall_places(m: Any, source: int, target: int) -> Iterator[tuple[str, tuple[int, int]]]:
+    """Yield the variable and the indices at which each network keeps the stall between two nodes or parties."""
+    for network, links in timing_of(m).links.items():
+        ends = m.networks[network].node
+        if isinstance(ends, IntType) and source in ends and target in ends:
+            yield links.stall, (ends.index(source), ends.index(target))
 
 
 def can_spare_a_node(m: Election) -> bool:

@@ -73,7 +73,8 @@ class Stopwatch(ClientGo):
     @timeout(after=gap)
     def stopwatch(self):
         when(any(self.is_paused(i) or not self.reaches(i, self.server) for i in self.Node))
-        when(not any(self.is_leader(i) and not self.is_paused(i) for i in self.Node) and not self.is_too_long)
+        when(not any(self.is_leader(i) and not self.is_paused(i) and self.reaches(i, self.server) for i in self.Node))
+        when(not self.is_too_long)
         self.is_too_long = True
 
     @invariant
@@ -94,10 +95,10 @@ def length(model, has_zones=None):
 @pytest.mark.parametrize(
     ("parameters", "expected"),
     [
-        ({"party_cuts": 1}, 9 - 5 + 3),
+        ({"party_cuts": 1}, 9 + 3),
         ({"pauses": 1}, 9 + 3),
-        ({"party_cuts": 1, "hiccups": 1}, 9 - 5 + 3 + 3),  # a further fault does not restart the count
-        ({"party_cuts": 1, "longest_outage": 6}, 3),  # a cut of 6 begins up to 2 after a renewal
+        ({"party_cuts": 1, "hiccups": 1}, 9 + 3 + 3),  # a further fault does not restart the count
+        ({"party_cuts": 1, "longest_outage": 6}, 6),  # the cut ends before the lock expires
         ({"party_cuts": 1, "expires": False}, "unbounded"),
     ],
     ids=str,
@@ -115,6 +116,10 @@ def test_a_lock(parameters, expected, has_zones):
         ({"partitions": 1, "n": 2}, "0"),  # neither side outnumbers the other
         ({"partitions": 1, "takes_over": False}, "unbounded"),
         ({"partitions": 1, "slow_links": 1}, "4, with no stall"),
+        ({"broken_links": "0-all"}, "4"),
+        ({"broken_links": 2, "needs_majority": True, "takes_over": False}, "unbounded"),
+        ({"broken_links": 1, "needs_majority": True}, "0"),  # one follower is enough
+        ({"broken_links": "allto0"}, "0"),  # the heartbeats still arrive
         ({"pauses": 1, "n": 2, "longest_stall": 8}, "5"),  # it arrives
         ({"pauses": 1, "n": 2, "longest_stall": 3}, "3"),
     ],
@@ -152,7 +157,7 @@ def test_can_elect_may_read_the_state():
         def can_elect(self):
             return self.is_warm and super().can_elect()
 
-    assert length(Warming(party_cuts=1)) == str(9 - 5 + 3)  # it is warm before the first poll
+    assert length(Warming(party_cuts=1)) == str(9 + 3)  # it is warm before the first poll
 
 
 def test_only_an_isolating_fault_has_a_figure():
@@ -165,7 +170,7 @@ def test_only_an_isolating_fault_has_a_figure():
 def test_a_stopwatch_agrees_on_client_go(fault_name):
     faults = {"n": 2, fault_name: 1}
     time = figure(ClientGo(**faults)).failover.time
-    assert time == {"party_cuts": 11799, "pauses": 23799}[fault_name]
+    assert time == 23799
     assert not check(Stopwatch, properties="short gap", gap=time, **faults).holds
     assert check(Stopwatch, properties="short gap", gap=time + 1, **faults).holds
 
@@ -173,8 +178,8 @@ def test_a_stopwatch_agrees_on_client_go(fault_name):
 def test_the_command_prints_it_and_keeps_its_verdict_without_it(conclave, monkeypatch):
     command = "run client-go n=2 party_cuts=1 --property recovery"
     status, output = conclave(f"{command} --all --report report.html")
-    line = "a node is cut off, longest time without a working leader: 11799 ms"
-    assert status == 0 and "while a node is cut off: no working leader for up to 11799 ms\n" in output
+    line = "a node is cut off, longest time without a working leader: 23799 ms"
+    assert status == 0 and "while a node is cut off: no working leader for up to 23799 ms\n" in output
     assert output.count(f"while {line}\n") == 1  # above its run
     assert line in Path("report.html").read_text()
 
@@ -189,4 +194,4 @@ def test_the_command_prints_it_and_keeps_its_verdict_without_it(conclave, monkey
 def test_the_table_of_faults_has_it_for_each_isolating_fault():
     table = check_faults(Lock, properties=["recovery"], seconds=300)
     times = {row.fault: row.isolated_failover.failover.time for row in table.rows if row.isolated_failover}
-    assert times["pause"] == 12 and times["cut from a party"] == 7 and "crash" not in times
+    assert times["pause"] == 12 and times["cut from a party"] == 12 and "crash" not in times

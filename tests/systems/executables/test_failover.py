@@ -68,3 +68,14 @@ def test_a_leader_that_is_paused_for_good_need_not_follow_its_successor():
     paused, crashed = (measure_failover(Voter, n=3, runs=24, **{fault: 1}) for fault in ("pauses", "crashes"))
     assert paused.never_recovered == 0
     assert [*paused.until_all_follow.values] == [*crashed.until_all_follow.values]
+
+
+def test_a_leader_that_is_cut_off_from_its_store_does_not_work():
+    """As after a crash, the lease has at least 700 ms left."""
+    assert min(measure_failover(Lease, n=2, party_cuts=1, latency=0, runs=12).without_leader.values) >= 1000 - 300
+
+
+def test_a_leader_whose_links_all_stall_does_not_work():
+    """A follower waits at least 150 ms after the last heartbeat, which comes every 50 ms."""
+    times = measure_failover(Voter, n=3, slow_links=2, longest_stall=2000, latency=0, runs=12)
+    assert times.without_leader.mean >= 150 - 50

@@ -29,6 +29,7 @@ from conclave.language.faults.party_crashes import crash_rules
 from conclave.language.formulas.formula import Formula, atom
 from conclave.language.formulas.negation_normal_form import to_nnf
 from conclave.language.partitions import side_of
+from conclave.language.party import PartyType
 from conclave.language.timeouts.expansion import active_repairs
 from conclave.semantics.native.assembly import ModuleBuilder
 from conclave.semantics.native.jit import JitModule
@@ -223,7 +224,7 @@ def _chance(move: Move) -> Fraction:
 def _victims(model: Any, move: Move) -> int:
     """Return the bits of the nodes that a move names. An early timeout hits the others, a partition its small side."""
     if move.rule.name != "partition" or len(move.block.arguments) != 1:
-        nodes = {argument.value for argument in move.block.arguments if argument.type == model.Node}
+        nodes = {one.value for one in move.block.arguments if one.type == model.Node or isinstance(one.type, PartyType)}
         return sum(1 << node for node in model.Node if (node in nodes) != (move.rule.expiry is Expiry.EARLY))
     sides = [side_of(model, move.block.arguments[0].value, node) for node in model.Node]
     return sum(1 << node for node, side in enumerate(sides) if 2 * sides.count(side) <= model.n)

@@ -1,7 +1,7 @@
-"""Translates the two functions of ``language/quorums.py`` that predicates call."""
+"""Translates the functions of ``language/quorums.py`` that predicates call."""
 
 from collections.abc import Sequence
-from itertools import permutations
+from itertools import permutations, product
 from math import isqrt
 from typing import Any
 
@@ -21,7 +21,21 @@ def call(evaluator: Evaluator, function: Any, arguments: Sequence[Any], node: No
         return evaluator.from_python(function(model), node)
     if function is quorums.can_elect_among:
         return truth(_can_elect_among(evaluator, arguments[1], node))
+    if function is quorums.is_stalled:
+        return truth(_is_stalled(evaluator, *(evaluator.number(end, node) for end in arguments[1:])))
     raise foreign_call(function, function.__name__, node, model)
+
+
+def _is_stalled(evaluator: Evaluator, source: Expr, target: Expr) -> Expr:
+    terms = evaluator.terms
+    context = evaluator.context
+    stalls = []
+    for i, j in product(range(source.low, source.high + 1), range(target.low, target.high + 1)):
+        is_link = terms.and_(terms.eq(source, terms.int(i)), terms.eq(target, terms.int(j)))
+        for name, (row, column) in quorums.stall_places(evaluator.model, i, j):
+            cells = context.cells.places[name].rows[0]
+            stalls.append(terms.and_(is_link, terms.truth(context.current(cells[row * isqrt(len(cells)) + column]))))
+    return terms.or_(*stalls)
 
 
 def _can_elect_among(evaluator: Evaluator, members: Any, node: Node) -> Expr:

@@ -76,6 +76,10 @@ class ActorSystem(Election):
         _tables: ClassVar[Tables]
         _constants: ClassVar[ActorConstants]
 
+    def __stores__(self) -> list[int]:
+        """Return the parties that a leader is known to need. The code of actors is not read, so there are none."""
+        return []
+
     # Steps of actors. The scheduler chooses ``way``, and ``draw`` stands for the actor's random choices.
 
     @rule(i=Member, way=Numbered("START"), draw=Uniform(Numbered("START draws")), prompt=True)

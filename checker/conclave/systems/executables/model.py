@@ -8,6 +8,7 @@ from __future__ import annotations
 from conclave.language.params import Param
 from conclave.language.rules import invariant
 from conclave.systems.actors.model import ActorSystem
+from conclave.systems.programs.config import needed_parties_of
 from conclave.systems.programs.leaderless import LEADER_WITHIN
 
 _DAY = 86_400_000
@@ -28,6 +29,9 @@ class NodeSystem(ActorSystem):
 
     __has_stalls__ = True
     __units__ = _UNITS
+
+    def __stores__(self) -> list[int]:
+        return [party for group in needed_parties_of(self._tables.behavior.config).values() for party in group]
 
     def _is_leader_in_time(self) -> bool:
         """Only live runs count the time without a leader."""

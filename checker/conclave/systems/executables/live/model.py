@@ -95,6 +95,9 @@ class LiveNodes(NodeSystem):
         super().__cut_for_good__(i, j)
         self._leaderless = 0
 
+    def __is_stalled__(self, i: int, j: int) -> bool:
+        return self._stall_ends[i][j] != 0
+
     def _latest_end(self) -> int:
         return min(self._clock + self.longest_stall, NEVER) if self.longest_stall else NEVER
 
