@@ -5,7 +5,7 @@ from random import Random
 
 import pytest
 
-from conclave.base.errors import IdleParameter
+from conclave.base.errors import UsageError
 from tests.generation.examples import batches
 from tests.reductions.features import FEATURES
 from tests.reductions.reductions import REDUCTIONS
@@ -64,6 +64,6 @@ def test_several_features(name: str, seeds: range) -> None:
     allowed = [feature for feature in FEATURES if feature not in TURNED_OFF_BY[name]]
     at_work = 0
     for seed in seeds:
-        with suppress(IdleParameter):  # the language refuses some faults together
+        with suppress(UsageError):  # the language refuses some faults together
             at_work += REDUCTIONS[name].meets(Random(seed).sample(allowed, 1 + seed % 3), seed)
     assert at_work
