@@ -170,7 +170,8 @@ def _lead_rows(leads: Sequence[LeaderPeriod], term: str) -> list[tuple[str, ...]
             since = f"before {since}"
         gap = _bounds_text(lead.vacancy)
         leader = f"{lead.leader}, says a follower" if lead.is_hearsay else str(lead.leader)
-        rows.append((leader, str(lead.term or ""), since, _length_text(lead), gap, lead.why, lead.how_it_ended))
+        number = f"{lead.latest_term} or earlier" if lead.latest_term else str(lead.term or "")
+        rows.append((leader, number, since, _length_text(lead), gap, lead.why, lead.how_it_ended))
     return rows
 
 
@@ -326,6 +327,7 @@ def _lead_as_dict(lead: LeaderPeriod) -> dict[str, Any]:
     return {
         "leader": str(lead.leader),
         "term": lead.term,
+        "latest term": lead.term or lead.latest_term,
         "line": lead.line.location,
         "time": lead.line.clock,
         "seconds": lead.seconds,

@@ -78,7 +78,11 @@ def patroni(term: int) -> list[str]:
     ("model", "attempt", "row"),
     [
         ("raft", etcd_candidate, f"a 3 times 5 to 7 10:00:05 10:00:07 1 of 3 {B} refused; {C} did not answer"),
-        ("raft", etcd_voter, f"{B} at least 3 times 5 to 7 before 10:00:05 10:00:07 a refused (its log is newer)"),
+        (
+            "raft",
+            etcd_voter,
+            f"{B} at least 3 times 5 to 7 before 10:00:05 10:00:07 a refused (the candidate's log is older)",
+        ),
         ("raft", nomad, "a 3 times 5 10:00:05 10:00:07 1 of 3 h2:4647 did not answer; lost the pre-vote"),
         ("raft", mongodb, "a 3 times 8 10:00:05 10:00:07 1 of 2 h2:27017 refused (candidate's data is staler)"),
         ("sentinel", sentinel, f"a 3 times 5 to 7 10:00:05 10:00:07 1 of 2 {S2} voted for {S2}"),

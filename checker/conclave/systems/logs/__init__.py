@@ -1,7 +1,7 @@
 """Trace validation: checks that the logs of a running system are a run of a model. Start with ``explain.py``.
 
 1. ``files.py`` reads the logs: ``lines.py`` finds the lines with a keyword, ``unwrap.py`` strips their prefixes, and
-   ``members.py`` and ``addresses.py`` find out who wrote each. ``routine.py`` leaves out repetitions.
+   ``processes.py``, ``members.py`` and ``addresses.py`` find out who wrote each. ``routine.py`` leaves out repetitions.
 2. A format in ``formats/`` turns the lines into *events* (``event.py``), the steps of a model, and into *acts*
    (``acts.py``), such as votes and victories. Events may be inferred; acts are only what a line states for certain.
 3. ``rules.py`` checks the protocol's safety rules on the acts. Only a broken rule blames a system with a shipped model.

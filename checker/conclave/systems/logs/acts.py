@@ -62,6 +62,8 @@ class Act:
     why: str = ""
     is_recalled: bool = False
     """Whether the line only repeats an earlier vote, which may be older than the log."""
+    is_implied: bool = False
+    """Whether the line names the term after ``term``, which the member enters."""
 
 
 @dataclass(frozen=True)
@@ -78,6 +80,7 @@ class Evidence:
     always_logged: frozenset[ActKind] = frozenset()
     voters: tuple[str, ...] = ()
     is_one_cluster: bool = True
+    """Whether the logs are those of one cluster, and each is that of one member. If not, no rule applies."""
     has_votes: bool = True
     """Whether members vote. If they compete for a lock instead, the size of the cluster does not matter."""
     term: str = "term"

@@ -101,6 +101,8 @@ class Fact:
     """Whether the line shows only the result of a change, which happened at an unknown time before it."""
     is_hearsay: bool = False
     """Whether only a follower names this leader."""
+    latest_term: int = 0
+    """For an implied leader, the latest term in which it may have been elected; 0 if no line gives one."""
 
 
 @dataclass(frozen=True)

@@ -18,6 +18,7 @@ from conclave.systems.logs.format import IRRELEVANT, UNREAD, ByFile, LogEntry, L
 from conclave.systems.logs.lines import LineReader
 from conclave.systems.logs.log_line import Line
 from conclave.systems.logs.members import group_by_member, read_all_members
+from conclave.systems.logs.processes import with_processes_as_origins
 from conclave.systems.logs.routine import KeptEntries
 from conclave.systems.logs.unwrap import unwrap
 
@@ -105,7 +106,10 @@ class LogFiles:
         matched = {name: file for name, file in self.files.items() if file.format is log_format}
         unmatched = [name for name, file in self.files.items() if file.format is None]
 
-        by_file, backward = _oldest_first({name: file.entries.as_list() for name, file in matched.items()})
+        entries = {
+            name: with_processes_as_origins(log_format, file.entries.as_list()) for name, file in matched.items()
+        }
+        by_file, backward = _oldest_first(entries)
         prepared = log_format.prepare(by_file) if log_format.prepare else by_file
         group = self._choose_group(prepared)
         members = group_by_member(log_format, _entries_of(prepared, group), _mentions_of(log_format, matched, group))
@@ -125,7 +129,7 @@ class LogFiles:
         unidentified: tuple[str, ...] = ()
         used = {entry.line.file for lines in members.entries.values() for entry in lines}
         quiet = [name for name in (*matched, *unmatched) if name not in used and self.files[name].times]
-        if len(missing) <= len(quiet) and not _must_have_logged(logs, missing):
+        if len(members.entries) > 1 and len(missing) <= len(quiet) and not _must_have_logged(logs, missing):
             missing, unidentified = (), missing  # they have logs, but without lines about elections
 
         unread = self._unread_lines(log_format, matched, unmatched)
@@ -256,9 +260,11 @@ def _mentions_of(log_format: LogFormat, files: Mapping[str, _LogFile], group: st
 
 
 def _must_have_logged(logs: Logs, members: Collection[str]) -> bool:
-    """Return whether one of ``members`` led, voted or was a candidate, which leaves a line in its log."""
+    """Return whether one of ``members`` did something that leaves a line in its log, such as to lead or to vote."""
     if logs.evidence is None:
         return False
+    if not logs.evidence.has_votes:  # whoever competes for a lock logs in every loop
+        return bool(members)
     kinds = [ActKind.WIN, ActKind.FOLLOW, ActKind.RECALL, ActKind.IMPLY]
     if ActKind.VOTE in logs.evidence.always_logged:
         kinds += [ActKind.COUNT, ActKind.VOTE]

@@ -161,6 +161,7 @@ class LogFormat:
     addressed: the groups in ``members`` that do not prove that the member is running.
     nobody: names that denote no member.
     has_member_names: whether the logged IDs are names that people chose, which say more than those of the files.
+    logs_each_start: whether every process begins with the pattern ``start``, so that one without it is no restart.
     model: the shipped model of the system.
     timed_model: the shipped model of the system's timeouts, if any. ``model`` explains the logs in its place.
     mentions: the members that a line names beyond the groups of ``members``. The line must have a keyword.
@@ -193,6 +194,7 @@ class LogFormat:
     needs_mentions: Callable[[Sequence[LogEntry]], bool] = lambda _: True
     routine: Callable[[LogEntry], Hashable] | None = None
     silence: float = inf
+    logs_each_start: bool = False
 
     def older_version(self, line: Line) -> str:
         """Return the unsupported version in whose wording a line is, or an empty string."""

@@ -63,7 +63,8 @@ def _implied_leaders(evidence: Evidence, facts: Sequence[Fact], owners: Mapping[
             # A member may learn late that a leader is gone, so the time of the line would misplace that leader.
             later = [fact.line.time for fact in elected if leader in evidence.acts or fact.term >= (act.term or inf)]
             time = min([act.line.time, *later])
-            begins[leader] = Fact(FactKind.LEADS, leader, replace(act.line, time=time), is_implied=True)
+            line = replace(act.line, time=time)
+            begins[leader] = Fact(FactKind.LEADS, leader, line, is_implied=True, latest_term=act.term or 0)
         if act.why:
             ends.setdefault(leader, Fact(FactKind.ENDS, leader, act.line, why=act.why))
 

@@ -40,6 +40,7 @@ class LeaderPeriod:
     """A period in which one node was the leader.
 
     term: 0 if the system has no terms.
+    latest_term: if no line gives its term, the latest that it may be; or else 0.
     line: the first line that shows this leader.
     is_late: whether it was elected at an unknown time before ``line``.
     is_implied: whether ``line`` only implies that it has led, perhaps long ago.
@@ -54,6 +55,7 @@ class LeaderPeriod:
 
     leader: Any
     term: int
+    latest_term: int
     line: Line
     is_late: bool
     is_implied: bool
@@ -222,6 +224,7 @@ def _period(
     return LeaderPeriod(
         leader=election.node,
         term=election.term,
+        latest_term=election.latest_term,
         line=election.line,
         is_late=current.is_late,
         is_implied=election.is_implied,

@@ -15,6 +15,7 @@ class Line:
     origin: the container, pod or host that the line names.
     fields: the fields of a structured log.
     is_malformed: whether the line contains an object that cannot be parsed.
+    process: the process ID that the line names.
     """
 
     file: str
@@ -26,6 +27,7 @@ class Line:
     origin: str = ""
     fields: Mapping[str, Any] = field(default_factory=dict, compare=False)
     is_malformed: bool = False
+    process: str = ""
 
     @property
     def location(self) -> str:

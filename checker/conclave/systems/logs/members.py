@@ -17,7 +17,7 @@ from conclave.base.errors import UsageError
 from conclave.base.numerals import plural
 from conclave.systems.logs.acts import Act, ActKind, Evidence
 from conclave.systems.logs.addresses import guess_owners, known_owners, possible_addresses, possible_owners, with_owners
-from conclave.systems.logs.event import FactKind, Logs
+from conclave.systems.logs.event import Logs
 from conclave.systems.logs.format import UNNAMED, ByFile, Fields, LogEntry, LogFormat, MemberLogs, Mentions
 from conclave.systems.logs.lines import stem
 
@@ -223,13 +223,15 @@ def _min_size(act: Act) -> int:
 def _is_alone(logs: Logs) -> bool:
     """Whether the only member wins an election in which its own vote is known to be the only one."""
     evidence = logs.evidence or Evidence()
-    if not evidence.has_votes:
-        return any(fact.kind is FactKind.LEADS and not fact.is_implied for fact in logs.facts)
+    if not evidence.has_votes:  # to take a lock says nothing of the others
+        return False
 
     sees_all_votes = bool(evidence.voters)
     for _, act in evidence.all_acts:
         if act.kind is ActKind.STAND:
             sees_all_votes |= act.is_whole or act.voters == 1
-        elif act.kind is ActKind.WIN and not act.is_pre_vote and (sees_all_votes or act.votes == 1):
-            return True
+        elif act.kind is ActKind.WIN and not act.is_pre_vote:
+            took_votes = act.term is not None  # a failover that an operator asks for takes none
+            if act.votes == 1 or (sees_all_votes and took_votes):
+                return True
     return False

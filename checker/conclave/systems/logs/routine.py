@@ -66,15 +66,16 @@ class KeptEntries:
         if log_format.routine is None:
             return
 
-        name = self._names[line.origin] = entry.fields.get("me") or self._names.get(line.origin, "")
-        writer = self._writers.get((line.origin, name)) or _Writer(line.time)
+        source = f"{line.origin} {line.process}"
+        name = self._names[source] = entry.fields.get("me") or self._names.get(source, "")
+        writer = self._writers.get((source, name)) or _Writer(line.time)
         topic = log_format.routine(entry)
         if topic is None or (line.time - writer.time) * writer.direction < 0:
             self.changes.append(line.time)
             writer = _Writer(line.time)
         elif self.around and _is_near(self.around, writer.time, line.time):
             writer.is_after_silence.clear()
-        self._writers[line.origin, name] = writer
+        self._writers[source, name] = writer
         if topic is not None:
             self._add_routine(writer, topic, entry, log_format)
 

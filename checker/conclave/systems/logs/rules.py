@@ -169,8 +169,9 @@ class _RuleChecker:
 
                 before = last if act.kind is ActKind.TERM else stored
                 is_lower = before and before.term is not None and act.term is not None and act.term < before.term
-                if before and is_lower and _in_order(before.line, act.line):
-                    text = f"{node} is in {self.term} {before.term}, and later in {self.term} {act.term}"
+                if before and act.term is not None and is_lower and _in_order(before.line, act.line):
+                    later = f"enters {self.term} {act.term + 1}" if act.is_implied else f"in {self.term} {act.term}"
+                    text = f"{node} is in {self.term} {before.term}, and later {later}"
                     yield Breach(f"a falling {self.term}", text, (before.line, act.line))
                     stored = None
                 last = act

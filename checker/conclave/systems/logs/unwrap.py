@@ -40,15 +40,18 @@ MAX_EPOCH_SECONDS = 1e11
 
 MESSAGE_KEYS = ("msg", "message", "MESSAGE", "log", "line", "@message")
 
-PROGRAM_KEYS = {"node", "msg", "@level"}
+PROGRAM_KEYS = {"node", "msg", "@level", "levelname"}
 """Keys that mark an object as the program's own output rather than a wrapper."""
 
-TIME_KEYS = ("ts", "t", "time", "timestamp", "@timestamp")
+TIME_KEYS = ("ts", "t", "time", "timestamp", "@timestamp", "asctime")
 ORIGIN_KEYS = ("_HOSTNAME", "host", "pod", "container_name")
 _decode = json.JSONDecoder().raw_decode
 
 PROCESS = re.compile(r"\b\d+:[A-Z]\s*$|^\s*\[\d+\]\s*$")
 """The process ID with which Redis begins its lines. It changes at a restart."""
+
+PROCESS_ID = re.compile(r"\[(\d+)\]: |(?<![\w:.])(\d+):[XMSC] \d\d ")
+"""Matches etcd[825]: as in syslog, and 8:X 09 as in Redis."""
 
 HOST_AND_PROGRAM = re.compile(r" [\w.-]+ [\w./-]+\[\d+\]: ")
 """What follows the time in syslog, whichever form the time has."""
@@ -58,7 +61,8 @@ def unwrap(file: str, number: int, text: str) -> Line:
     embedded = _find_object(text)
     if embedded is None:
         seconds, clock, origin = _text_time(text)
-        return Line(file, number, text, text, seconds, clock, origin, is_malformed='{"' in text and _is_truncated(text))
+        is_malformed = '{"' in text and _is_truncated(text)
+        return Line(file, number, text, text, seconds, clock, origin, is_malformed=is_malformed, process=_process(text))
 
     prefix, fields = embedded
     outer_time, outer_clock, origin = _text_time(prefix)
@@ -73,12 +77,19 @@ def unwrap(file: str, number: int, text: str) -> Line:
         if inner.clock or not clock:
             seconds = inner.time
             clock = inner.clock
-        return replace(inner, text=text, time=seconds, clock=clock, origin=inner.origin or origin)
+        process = inner.process or _process(prefix) or str(fields.get("_PID", ""))
+        return replace(inner, text=text, time=seconds, clock=clock, origin=inner.origin or origin, process=process)
 
     if not clock:
         seconds = outer_time
         clock = outer_clock
-    return Line(file, number, text, message or text, seconds, clock, origin, fields)
+    return Line(file, number, text, message or text, seconds, clock, origin, fields, process=_process(prefix))
+
+
+def _process(text: str) -> str:
+    """Return the process ID in a line's prefix. That of the program itself follows those of its wrappers."""
+    ids = PROCESS_ID.findall(text, 0, MAX_TIME_COLUMN)
+    return "".join(ids[-1]) if ids else ""
 
 
 def _find_object(text: str) -> tuple[str, dict[str, Any]] | None:

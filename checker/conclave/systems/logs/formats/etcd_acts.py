@@ -43,6 +43,8 @@ class _RoleTracker:
         """The term and the candidate of its last vote."""
         self.false_leader: tuple[int, str] | None = None
         """The term and the member that the next line may wrongly name as the leader."""
+        self.left: tuple[int, int] | None = None
+        """The terms before and after its last message with a higher term, until a line names a leader."""
 
     def acts(self) -> Iterator[Act]:
         for entry, following in zip(self.entries, [*self.entries[1:], None], strict=True):
@@ -83,12 +85,16 @@ class _RoleTracker:
             sender = fields["sender"]
             yield Act(ActKind.TERM, line, int(fields["old"]))
             self.false_leader = None if fields["kind"] in SENDER_DID else (term, sender)
+            self.left = int(fields["old"]), term
             verb = SENDER_DID.get(fields["kind"], "was")
             yield Act(ActKind.QUIT, line, other=sender, why=f"{sender} {verb} in term {term}")
 
         former = fields["leader"] if entry.name == "no_leader" else fields.get("former")
         if former:
-            yield Act(ActKind.IMPLY, line, term, former, why="stepped down" if former == self.name else "")
+            latest = self.left[0] if self.left and self.left[1] == term else term
+            yield Act(ActKind.IMPLY, line, latest, former, why="stepped down" if former == self.name else "")
+        if entry.name in ("leader", "no_leader"):
+            self.left = None
 
         if entry.name == "role" and (self.role, fields["role"]) == ("pre-candidate", "candidate"):
             yield Act(ActKind.WIN, line, term, is_pre_vote=True, voters=len(self.asked) + 1)
@@ -158,7 +164,7 @@ def _vote_response(entry: LogEntry, term: int, is_pre_vote: bool) -> Act:
     if fields["what"] == "ignored":
         why = "it hears from a leader"
     elif theirs < ours:
-        why = "its log is newer"
+        why = "the candidate's log is older"
     elif is_pre_vote:
         why = "it is in a later term"
     else:

@@ -11,24 +11,29 @@ from __future__ import annotations
 
 from bisect import bisect_left, bisect_right
 from collections.abc import Hashable, Iterator, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from itertools import pairwise
 from math import inf
 
+from conclave.semantics.traces.trace_text import printable
 from conclave.systems.logs.event import RESTARTED, Event, FactKind, Logs
 from conclave.systems.logs.event_parser import RAFT, RULES, RaftParser, build_logs
 from conclave.systems.logs.format import UNNAMED, Fields, LogEntry, LogFormat, MemberLogs
-from conclave.systems.logs.formats.hashicorp_acts import STEPS_DOWN, evidence
+from conclave.systems.logs.formats.hashicorp_acts import evidence, step_down_reason
 from conclave.systems.logs.formats.hashicorp_lines import (
+    ANNOUNCEMENT,
     OLDER,
     STOP,
     find,
     is_relevant,
     mentions,
     peer_addresses,
-    with_leaders_as_writers,
+    prepare,
 )
 from conclave.systems.logs.log_line import Line
+
+ANNOUNCEMENT_SECONDS = 3.0
+"""An announcement of a leader is taken to mean a victory that a line shows within this time."""
 
 SLACK_SECONDS = 1.0
 """Allowance for message delay and clock skew."""
@@ -253,7 +258,7 @@ class _HashicorpParser(RaftParser):
     def on_lose_quorum(self, fields: Fields) -> None:
         self.join_as_leader()
         if self.role == "LEADER":
-            self.step_down_reason = STEPS_DOWN[self.entry.name]
+            self.step_down_reason = step_down_reason(self.entry)
 
     on_stale = on_leave = on_lose_quorum
 
@@ -379,7 +384,26 @@ def _read(members: MemberLogs) -> Logs:
         member.read(members.entries.get(member.name, ()))
 
     acts = evidence(members, cluster.uses_pre_vote)
-    return build_logs(parsers, (*members.missing, *cluster.unnamed), {**RAFT, "prevote": False}, acts)
+    logs = build_logs(parsers, (*members.missing, *cluster.unnamed), {**RAFT, "prevote": False}, acts)
+    return replace(logs, notes=tuple(_describe_announcements(members)))
+
+
+def _describe_announcements(members: MemberLogs) -> Iterator[str]:
+    """Quote the announcements of leaders whose victory no log shows, each from the first member that has heard it."""
+    heard = [
+        (name, announcement)
+        for name, log in members.entries.items()
+        for entry in log
+        for announcement in entry.fields.get("announcements", ())
+    ]
+    wins = [entry.line.time for entry in members.all_entries if entry.name in ("win", "lead")]
+    quoted: dict[str, float] = {}
+    for name, entry in sorted(heard, key=lambda pair: pair[1].line.time):
+        line = entry.line
+        leader = entry.fields["name"]
+        if all(abs(line.time - time) > ANNOUNCEMENT_SECONDS for time in (*wins, quoted.get(leader, inf))):
+            quoted[leader] = line.time
+            yield f"{name} hears at {line.when} that {printable(leader)} is the new leader ({line.location})"
 
 
 def _topic(entry: LogEntry) -> Hashable:
@@ -391,7 +415,7 @@ def _topic(entry: LogEntry) -> Hashable:
 
 FORMAT = LogFormat(
     "Consul and Nomad",
-    ("raft", STOP),
+    ("raft", STOP, ANNOUNCEMENT),
     find,
     is_relevant,
     _read,
@@ -399,7 +423,7 @@ FORMAT = LogFormat(
     addressed=("target", "voters"),
     model="raft",
     peers=lambda log, _: peer_addresses(log),
-    prepare=with_leaders_as_writers,
+    prepare=prepare,
     routine=_topic,
     older=OLDER,
     mentions=mentions,

@@ -10,13 +10,18 @@ from conclave.systems.logs.log_line import Line
 
 REFUSALS = {
     "leader": "it hears from a leader",
-    "term": "its log is newer",
-    "index": "its log is newer",
+    "term": "the candidate's log is older",
+    "index": "the candidate's log is older",
     "voter": "the candidate has no vote",
     "configuration": "the candidate is no member",
 }
 
 STEPS_DOWN = {"lose_quorum": "lost its majority", "stale": "heard of a later term", "leave": "left the cluster"}
+
+
+def step_down_reason(entry: LogEntry) -> str:
+    peer = entry.fields.get("target")
+    return f"{STEPS_DOWN[entry.name]} from {peer}" if peer else STEPS_DOWN[entry.name]
 
 
 def evidence(members: MemberLogs, uses_pre_vote: bool) -> Evidence:
@@ -87,7 +92,7 @@ class _CandidacyTracker:
             case "lead":
                 yield Act(ActKind.LEAD, line)
             case "lose_quorum" | "stale":
-                yield Act(ActKind.IMPLY, line, why=STEPS_DOWN[entry.name])
+                yield Act(ActKind.IMPLY, line, why=step_down_reason(entry))
             case "peer" | "replicate" | "contact":  # only a leader replicates, and watches its followers
                 yield Act(ActKind.IMPLY, line)
             case "has_voted":
@@ -122,7 +127,7 @@ class _CandidacyTracker:
                 yield from self.win(index, term or self.candidacy)
 
     def stand(self, line: Line, term: int) -> Iterator[Act]:
-        yield Act(ActKind.TERM, line, term - 1)
+        yield Act(ActKind.TERM, line, term - 1, is_implied=True)
         yield Act(ActKind.YIELD, line)
         yield Act(ActKind.STAND, line, term, is_pre_vote=self.uses_pre_vote)
 

@@ -91,6 +91,10 @@ OLDER = {
 
 STOP = "shutting down server"
 
+ANNOUNCEMENT = "New leader elected"
+ANNOUNCED = re.compile(rf"(?:agent\.server|consul): {ANNOUNCEMENT}: (?:payload=)?(?P<name>\S+)")
+"""Consul announces a leader by its node name, which no line of the library ties to an address."""
+
 FIELD_ALIASES = {
     "from": "sender",
     "candidate": "sender",
@@ -157,6 +161,10 @@ def _normalized_fields(message: str, raw: Mapping[str, str]) -> dict[str, str]:
 def find(line: Line) -> tuple[str, Fields] | None:
     if line.message.endswith(STOP):
         return "stop", {}
+    if line.message == ANNOUNCEMENT and line.fields.get("@module") == "agent.server" and "payload" in line.fields:
+        return "announce", {"name": str(line.fields["payload"])}
+    if announced := ANNOUNCED.search(line.message):
+        return "announce", announced.groupdict()
     parts = _split_line(line)
     if parts is None:
         return None
@@ -211,10 +219,28 @@ def is_relevant(line: Line) -> bool:
     return parts is not None and bool(RELEVANT.search(parts[0]))
 
 
-def with_leaders_as_writers(files: ByFile) -> ByFile:
-    """Add the writer to the anonymous logs of leaders."""
+def prepare(files: ByFile) -> ByFile:
+    """Fold the announcements into other entries, and add the writer to the anonymous logs of leaders."""
+    files = {file: _with_announcements(entries) for file, entries in files.items()}
     known = {entry.fields.get("me") for entries in files.values() for entry in entries}
     return {file: list(_with_writers(entries, known)) for file, entries in files.items()}
+
+
+def _with_announcements(entries: Sequence[LogEntry]) -> list[LogEntry]:
+    """Move the announcements into a field of their writer's last entry. An agent that logs nothing else is no voter."""
+    announcements: dict[str, list[LogEntry]] = {}
+    kept = []
+    for entry in entries:
+        if entry.name == "announce":
+            announcements.setdefault(entry.line.origin, []).append(entry)
+        else:
+            kept.append(entry)
+
+    last = {entry.line.origin: k for k, entry in enumerate(kept) if entry.fields.get("group") in (None, "consul")}
+    for origin in announcements.keys() & last.keys():
+        entry = kept[last[origin]]
+        kept[last[origin]] = replace(entry, fields={**entry.fields, "announcements": announcements[origin]})
+    return kept
 
 
 def _with_writers(entries: Sequence[LogEntry], known: set[str | None]) -> Iterator[LogEntry]:

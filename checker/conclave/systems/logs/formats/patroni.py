@@ -1,4 +1,4 @@
-"""Parses the INFO logs of Patroni 4, of a primary or standby cluster, into steps of ``models/patroni.py``.
+"""Parses the INFO logs of Patroni 4 and 5, of a primary or standby cluster, into steps of ``models/patroni.py``.
 
 A member logs a line in every loop. Neither the expiry of the lock nor its release at shutdown is logged. If a leader
 falls silent, or next follows another member, its agent is assumed to have stopped after its last line.
@@ -14,58 +14,16 @@ from conclave.language.params import UNLIMITED
 from conclave.semantics.traces.trace_text import printable
 from conclave.systems.logs.event import MAYBE_RESTART, RESTARTED, Fact, FactKind, Logs
 from conclave.systems.logs.event_parser import EventParser, build_logs
-from conclave.systems.logs.format import IRRELEVANT, Fields, LogEntry, LogFormat, MemberLogs, finder, mention_finder
-from conclave.systems.logs.formats.patroni_acts import HANG_SECONDS, REASONS, STEPS_DOWN, evidence
+from conclave.systems.logs.format import Fields, LogEntry, LogFormat, MemberLogs, finder
+from conclave.systems.logs.formats.patroni_acts import ASIDES, HANG_SECONDS, HOLDS, REASONS, STEPS_DOWN, evidence
 from conclave.systems.logs.formats.patroni_demotions import with_slow_demotions
+from conclave.systems.logs.formats.patroni_lines import KEYWORDS, PATTERNS, REMARKS, is_relevant, mentions
+from conclave.systems.logs.formats.patroni_primaries import with_slow_promotions, with_unlocked_primaries
 from conclave.systems.logs.log_line import Line
 
-I_AM = r"no action\. +[Ii] am (?:a secondary )?(?:\((?P<me>[^)]+)\),? )?"
-"""Up to version 2.0 the line names no member, and 2.1 has several wordings."""
-
-PROMOTED = r"promoted self to (?:a standby )?leader"
-DEMOTION = (
-    r"[Dd]emot(?:ed|ing) self (?:because|after) .+|Demoting primary during .+"
-    r"|(?:manual |scheduled )?(?:failover|switchover): demoting myself"
-)
-"""The words in which a member says why it demotes itself."""
-
-DEMOTING = r"demoting self|(?:failover|switchover): demote|(?:manual|scheduled) \w+: demote"
-"""The actions that demote a primary while its loop goes on."""
-
-PATTERNS = {
-    "lead": rf"{I_AM}the (?:standby )?leader with the lock",
-    "follow": rf"{I_AM}(?:a secondary, )?and following a (?:standby )?leader \((?P<leader>[^)]+)\)",
-    "follow_owner": rf"{I_AM}and i am following a (?:standby )?leader",
-    "owner": r"Lock owner: (?P<owner>\S+); I am (?P<me>\S+)",
-    "demoting": rf"(?P<renews>updated leader lock during )(?:{DEMOTING})|(?:{DEMOTING}).* in progress\s*$",
-    "start": r"Using default value thread_stack_size|Patroni global thread_pool_size",
-    "take": rf"{PROMOTED} by acquiring session lock|initialized a new cluster|acquired session lock as a leader",
-    "resume": rf"{PROMOTED} because [Ii] had the session lock",
-    "offline": r"Demoting self \(offline",
-    "demote": r"Demoting self \(immediate-nolock|Lost lock while starting up|lost leader (?:lock during|before)",
-    "demoted": r"demot(?:ed|ing) self because (?:[Ii] )?(?P<cause>failed to update|DCS is not|do not have)",
-    "renewal_fails": r"ERROR\W+failed to update leader lock|^failed to update leader lock",
-    "release": r"Leader key released|removed leader (?:lock because|key after)",
-    "unreachable": r"(?<!because )DCS is not accessible",
-    "not_renewed": r"not promoting because failed to update leader lock",
-    "lose": r"after trying and failing to obtain lock",
-    "behind": r"because i am not the healthiest node",
-    "unfit": r"not healthy enough for leader race",
-    "barred": r"because I am not allowed to (?:promote|become primary)",
-    "reason": DEMOTION,
-    IRRELEVANT: r"Demoting self \((?:graceful|immediate|demote-cluster)\)"
-    r"|Leader key is not deleted|no action\. I am \([^)]+\)\s*$",
-}
-KEYWORDS = (
-    "no action", "Lock owner", "thread_", "promoted self", "initialized a new", "session lock", "emoting", ": demote",
-    "eader key", "ost lock", "ost leader", "leader lock", "DCS is not", "obtain lock", "health", "not allowed to",
-    "Got response from", "Request failed to", "Wal position of",
-)  # fmt: skip
-RELEVANT = re.compile(r"promoted self|no action\b|Demoting|Leader key|Lock owner")
-HOLDS = ("take", "resume", "lead")
 LOCK_PATTERNS = (*HOLDS, "follow", "offline", "demote", "release")
 """The lines that show who holds or held the lock."""
-TOPICS = {"owner": "owner", **dict.fromkeys(("lead", "follow", "follow_owner", *REASONS), "role")}
+TOPICS = {"owner": "owner", **dict.fromkeys(("lead", "follow", "follow_owner", "failsafe", *REASONS), "role")}
 """The topics of the lines that come in every loop."""
 
 CLOCK_SKEW_SECONDS = 2.0
@@ -76,7 +34,7 @@ MIN_TAKEOVER_SECONDS = 1.0
 
 
 class _PatroniParser(EventParser):
-    ignored = (*REASONS, "lose", "owner", "follow_owner", "renewal_fails", "reason", "demoting")
+    ignored = (*REASONS, "lose", "owner", "follow_owner", "renewal_fails", *ASIDES)
 
     def __init__(self, name: str, own_id: str) -> None:
         super().__init__(name)
@@ -251,13 +209,13 @@ def _describe_contention(members: MemberLogs) -> str:
     return ""
 
 
-def _describe_demotions(members: MemberLogs) -> Iterator[str]:
-    """Quote each reason that a member gives for a demotion, with the first line that gives it."""
-    demotion = re.compile(DEMOTION)
+def _quote_remarks(members: MemberLogs) -> Iterator[str]:
+    """Quote each reason that a member gives for not being the primary, with the first line that gives it."""
+    remark = re.compile(REMARKS)
     for name, entries in members.entries.items():
         quotes: dict[str, str] = {}
         for line in (entry.line for entry in entries):
-            if match := demotion.search(line.message):
+            if match := remark.search(line.message):
                 reason = match[0].replace("demoted", "demoting")  # one demotion may be logged in both tenses
                 quotes.setdefault(reason, f'{name} says "{printable(match[0])}" ({line.location})')
         yield from quotes.values()
@@ -283,9 +241,11 @@ def _read(members: MemberLogs) -> Logs:
 
     parameters = {"hangs": UNLIMITED, "party_cuts": UNLIMITED, "hand_overs": UNLIMITED}
     logs = build_logs(parsers, members.missing, parameters, evidence(members))
-    notes = (*logs.notes, *_describe_demotions(members))
+    notes = (*logs.notes, *_quote_remarks(members))
     logs = replace(logs, notes=notes, needs_order=True, hint=_describe_contention(members))
-    return with_slow_demotions(logs, members)
+    for add_findings in (with_unlocked_primaries, with_slow_demotions, with_slow_promotions):
+        logs = add_findings(logs, members)
+    return logs
 
 
 def _with_leaders(entries: Sequence[LogEntry]) -> Iterator[LogEntry]:
@@ -304,19 +264,15 @@ FORMAT = LogFormat(
     "Patroni",
     KEYWORDS,
     finder(PATTERNS),
-    lambda line: bool(RELEVANT.search(line.message)),
+    is_relevant,
     _read,
     members=("me", "leader", "owner"),
     nobody=("None",),
     has_member_names=True,
     model="patroni",
     timed_model="patroni_timed",
-    mentions=mention_finder(
-        r"Got response from (?P<sender>\S+) http",
-        r"Wal position of (?P<sender>\S+) is ahead",
-        r"Request failed to (?P<target>\S+): (?:GET|POST) http",
-    ),
-    routine=lambda entry: TOPICS.get(entry.name),
+    mentions=mentions,
+    routine=lambda entry: None if entry.fields.get("is_pending") else TOPICS.get(entry.name),
     silence=HANG_SECONDS,
     prepare=lambda files: {file: list(_with_leaders(entries)) for file, entries in files.items()},
 )

@@ -8,6 +8,12 @@ from conclave.systems.logs.format import LogEntry, MemberLogs
 HANG_SECONDS = 15.0
 """An agent that is silent for this long may hang; by default it logs every 10 seconds."""
 
+HOLDS = ("take", "resume", "lead")
+"""The lines in which a member says that it has the lock."""
+
+ASIDES = ("reason", "demoting", "promoting", "unlocked", "failsafe", "left_running")
+"""The lines that are neither steps nor acts. Notes and findings quote them."""
+
 REASONS = {
     "unreachable": "does not reach the store",
     "not_renewed": "cannot renew its lock",
@@ -56,8 +62,8 @@ def _acts(entries: Sequence[LogEntry]) -> Iterator[Act]:
             case "renewal_fails":
                 yield Act(ActKind.IMPLY, line)
                 continue  # this line is only the first half of a loop
-            case "reason" | "demoting":
-                continue  # other lines show the demotion itself
+            case name if name in ASIDES:
+                continue
             case "owner" if entry.fields["owner"] != "None":
                 yield Act(ActKind.IMPLY, line, other=entry.fields["owner"])
             case "lose":

@@ -20,7 +20,7 @@ from urllib.parse import unquote
 from conclave.systems.logs.event import FactKind, Logs
 from conclave.systems.logs.event_parser import RAFT, RaftParser, build_logs, parse_members
 from conclave.systems.logs.format import IRRELEVANT, ByFile, Fields, LogEntry, LogFormat, MemberLogs, Mention, finder
-from conclave.systems.logs.formats.rabbitmq_acts import STEPS_DOWN, evidence
+from conclave.systems.logs.formats.rabbitmq_acts import evidence, step_down_reason
 from conclave.systems.logs.log_line import Line
 
 QUEUE = r"queue '(?P<queue>[^']*)' in vhost '(?P<vhost>[^']*)':? "
@@ -193,7 +193,7 @@ class _RabbitParser(RaftParser):
 
     def on_hand_over(self, fields: Fields) -> None:
         self.observe(role="LEADER", term=int(fields["term"]))
-        self.end_lead(STEPS_DOWN["hand_over"])
+        self.end_lead(step_down_reason(self.entry))
 
     def on_resume(self, fields: Fields) -> None:
         """Handle a leadership transfer that nobody accepted."""
@@ -204,7 +204,7 @@ class _RabbitParser(RaftParser):
         self.infer_candidacies(int(fields["old"]))
         self.follow_in_term(int(fields["term"]), fields.get("sender"))
         self.before(term=int(fields["old"]))
-        self.end_lead(STEPS_DOWN["abdicate"])
+        self.end_lead(step_down_reason(self.entry))
 
     def on_give_up(self, fields: Fields) -> None:
         old = int(fields["old"])
@@ -216,7 +216,7 @@ class _RabbitParser(RaftParser):
 
     def on_end(self, fields: Fields) -> None:
         self.extend()
-        self.end_lead(STEPS_DOWN["end"])
+        self.end_lead(step_down_reason(self.entry))
 
     def on_lost(self, fields: Fields) -> None:
         self.add_fact(FactKind.SEEKS, self.term + 1)

@@ -11,6 +11,11 @@ CORRECTION_SECONDS = 2.0
 STEPS_DOWN = {"hand_over": "went to await_condition", "abdicate": "heard of a later term", "end": "stepped down"}
 
 
+def step_down_reason(entry: LogEntry) -> str:
+    sender = entry.fields.get("sender")
+    return f"{STEPS_DOWN[entry.name]} from {sender}" if sender else STEPS_DOWN[entry.name]
+
+
 def evidence(members: MemberLogs) -> Evidence:
     entries = members.all_entries
     sizes = {int(entry.fields["size"]) for entry in entries if entry.name == "declare"}
@@ -63,13 +68,13 @@ def _acts(name: str, entries: Sequence[LogEntry], declared: float) -> Iterator[A
             case "declare":
                 yield Act(ActKind.SIZE, line, voters=int(fields["size"]))
             case "hand_over" | "abdicate" | "end":
-                yield Act(ActKind.IMPLY, line, old or term, why=STEPS_DOWN[entry.name])
+                yield Act(ActKind.IMPLY, line, old or term, why=step_down_reason(entry))
             case "delete":
                 yield Act(ActKind.RESET, line)
             case "vote":
                 yield Act(ActKind.VOTE, line, term, sender)
             case "refuse":
-                why = "it is in a later term" if fields["how"] == "to" else "its log is newer"
+                why = "it is in a later term" if fields["how"] == "to" else "the candidate's log is older"
                 yield Act(ActKind.REFUSE, line, term, sender, why=why)
             case "give_up":
                 yield Act(ActKind.STAND, line, old)

@@ -9,6 +9,7 @@ one whose failover the candidate has started. Votes for a sentinel that fails ov
 from __future__ import annotations
 
 import re
+from collections import Counter
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from itertools import pairwise
@@ -404,6 +405,13 @@ def _peer_ids(entries: Sequence[LogEntry], all_fields: Sequence[Fields]) -> Iter
             yield fields["sender"]
 
 
+def _repeated_epochs(entries: Sequence[LogEntry]) -> Iterator[Line]:
+    """Yield the lines that enter the same epoch as the last one, which one process never does."""
+    for earlier, later in pairwise(entry for entry in entries if entry.name in ("epoch", "start")):
+        if earlier.name == later.name == "epoch" and earlier.fields["epoch"] == later.fields["epoch"]:
+            yield later.line
+
+
 def _read(members: MemberLogs) -> Logs:
     cluster = _Cluster(members)
     parsers = parse_members(members, lambda name: _SentinelParser(name, cluster))
@@ -419,15 +427,23 @@ def _read(members: MemberLogs) -> Logs:
     }
     if quorums := [max(int(fields["quorum"]), 1) for fields in members.all_fields if fields.get("quorum")]:
         parameters["quorum"] = min(quorums)
-    logs = replace(build_logs(parsers, members.missing, parameters, evidence(members)), term="epoch", needs_order=True)
+    acts = evidence(members)
+    logs = replace(build_logs(parsers, members.missing, parameters, acts), term="epoch", needs_order=True)
 
     elected = [fact.term for fact in logs.facts if fact.kind is FactKind.LEADS and fact.term]
     if parameters["manual_failovers"] and len(set(elected)) < len(elected):
         note = "two sentinels act in one epoch: a failover that an operator asks for takes no votes"
         logs = replace(logs, notes=(note,))
 
+    if repeated := next((line for log in members.entries.values() for line in _repeated_epochs(log)), None):
+        hint = f"{repeated.location} repeats an epoch, so several sentinels seem to share this log: give each its own"
+        return replace(logs, hint=hint, evidence=replace(acts, is_one_cluster=False))
+
     nameless = sorted(members.ambiguous - {name for fields in members.all_fields for name in fields.values()})
-    if nameless and any(name not in members.down and not name.startswith(UNNAMED) for name in members.missing):
+    files = Counter(file for log in members.entries.values() for file in {entry.line.file for entry in log})
+    shares_file = any(files[members.entries[name][0].line.file] > 1 for name in nameless)
+    has_sender = any(name not in members.down and not name.startswith(UNNAMED) for name in members.missing)
+    if shares_file or (nameless and has_sender):
         noun, verb = ("logs", "are") if len(nameless) > 1 else ("log", "is")
         which = f"whose {noun} {join_with_and(nameless)} {verb}"
         return replace(logs, hint=f"no line shows {which}: add the older part, with 'Sentinel ID is'")
@@ -446,6 +462,7 @@ FORMAT = LogFormat(
     peers=_peer_ids,
     prepare=prepare,
     older=OLDER,
+    logs_each_start=True,
     mentions=mention_finder(
         rf"(?:-sdown|\+sentinel-address-update) sentinel (?P<target>{ID}) \S+ \d+{AT_GROUP}",
         rf"\+sentinel-address-switch {PRIMARY} ip \S+ port \d+ for (?P<target>{ID})",

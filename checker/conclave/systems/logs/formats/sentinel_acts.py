@@ -114,7 +114,7 @@ class _FailoverTracker:
                 yield Act(ActKind.SIZE, line, voters=self.agreeing)
             case "epoch":
                 self.epoch = int(entry.fields["epoch"])
-                yield Act(ActKind.TERM, line, self.epoch - 1)  # at most
+                yield Act(ActKind.TERM, line, self.epoch - 1, is_implied=True)
                 yield Act(ActKind.TERM, line, self.epoch)
 
     def stand(self, entry: LogEntry, follows_new_epoch: bool, will_promote: bool) -> Act:
