@@ -189,6 +189,13 @@ def test_two_sentinels_with_one_process_id_are_not_blamed(explain: Explain) -> N
     assert result["status"] == 2 and any("pasted.log:7 repeats an epoch" in doubt for doubt in result["doubts"])
 
 
+@pytest.mark.soundness
+def test_a_process_that_no_line_names_is_not_accepted(explain: Explain) -> None:
+    pasted = [*candidate(8), sentinel(9, 95, f"+elected-leader {PRIMARY}")]
+    result = explain("sentinel", pasted=pasted, b=[sentinel(5, 0, f"Sentinel ID is {TWO}"), *voter(5, 50)])
+    assert result["status"] == 2 and "no line shows whose log pasted pid 9 is" in result["doubts"][0]
+
+
 def test_a_falling_epoch_names_the_epochs_of_the_lines(explain: Explain) -> None:
     result = explain("sentinel", s=[*candidate(1), sentinel(1, 95, "+new-epoch 5")])
     assert result["broken rules"][0]["reason"] == "s is in epoch 7, and later enters epoch 5"

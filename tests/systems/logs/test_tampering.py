@@ -38,6 +38,7 @@ TERMS = {
     "rabbitmq": r"queue .*detected a new leader .* in term (?P<term>\d+)",
     "sentinel": r"\+new-epoch (?P<term>\d+)",
 }
+REDIS_PROCESS = r"^\d+:X "
 WRITER = r"\b[0-9a-f]{12,16}(?= became)|(?<=myid=)\d|(?<=myid:)\d|(?<=my id=)\d|(?<=My id = )\d"
 
 
@@ -59,7 +60,10 @@ def second_winner(logs: Lines, system: str, random: Random) -> None:
     line, time = logs[name][k], clocks(logs[name])[k]
     if re.search(WRITER, line):
         line = re.sub(WRITER, pick({other: logs[other]}, WRITER, random)[2][0], line)
-    logs[other].insert(sum(one <= time for one in clocks(logs[other])), line)
+    position = sum(one <= time for one in clocks(logs[other]))
+    if process := re.match(REDIS_PROCESS, logs[other][max(position - 1, 0)]):
+        line = re.sub(REDIS_PROCESS, process[0], line)
+    logs[other].insert(position, line)
 
 
 def second_vote(logs: Lines, system: str, random: Random) -> None:
