@@ -20,8 +20,9 @@ def accept(suite: str, capsys: Capture) -> None:
     """Follow the advice of a failed check, after which the suite has to pass."""
     status, output = checked(suite, capsys)
     assert status == EXIT_FAILED and "differs: " in output and f"conclave check {suite}.toml --record" in output, output
-    assert main(["check", f"{suite}.toml", "--processes", "1", "--record"]) == EXIT_OK
+    status = main(["check", f"{suite}.toml", "--processes", "1", "--record"])
     file = Path(f"{suite}.toml")
+    assert status == (EXIT_FAILED if '""' in file.read_text() else EXIT_OK)
     file.write_text(with_reasons(file.read_text()))
     status, output = checked(suite, capsys)
     assert status == EXIT_OK, output

@@ -30,7 +30,7 @@ class ModelWarning:
     remedy: str = ""
     position: Position | None = None
     parameter: str = ""
-    """The one that has no effect, if the model still has its value."""
+    """The one that has no effect."""
 
     @property
     def words(self) -> str:

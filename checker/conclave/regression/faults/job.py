@@ -373,7 +373,6 @@ def _recorded(result: Run, fault: Fault) -> dict[tuple[str, ...], Any]:
     from conclave.regression.suites.record import recorded_values  # only a suite needs the writer of TOML
 
     values = recorded_values(result)
-    for verdict in result.verdicts:
-        if verdict.outcome is not Outcome.HOLDS:
-            values["because", verdict.property] = f"found by conclave faults: {fault.name}"
-    return values
+    keys = [verdict.property for verdict in result.verdicts if verdict.outcome is not Outcome.HOLDS]
+    keys += [path[1] for path in values if path[0] == "because"]
+    return values | {("because", key): f"found by conclave faults: {fault.name}" for key in keys}

@@ -9,9 +9,10 @@ Start with ``suite.py`` (the format) and ``check_suites.py``, which takes each c
    read. ``weaker_proofs.py`` notices a proof that assumes more than the recorded one.
    ``earlier_limits.py`` reads the limits that earlier versions stored.
 
-With ``--record``, ``record.py`` writes the results back, through ``toml_editing.py``. ``comparison_files.py`` compares
-the costs of two configurations. ``grid.py`` makes configurations of the ranges on a command line.
-``discovery.py`` finds the suites in a folder.
+With ``--record``, ``record.py`` writes the results back, through ``toml_editing.py``. ``weakenings.py`` finds what
+they no longer guarantee, for which ``reasons.py`` spells the keys of ``because``.
+``comparison_files.py`` compares the costs of two configurations. ``grid.py`` makes configurations of the ranges on a
+command line. ``discovery.py`` finds the suites in a folder.
 
 If a change alters what a suite records, tell the earlier files by ``Configuration.may_predate``.
 """

@@ -21,7 +21,7 @@ class Topic(Enum):
     VACUITY = auto()
     LIMITS = auto()
     REASON = auto()
-    """That a recorded violation comes with an explanation."""
+    """That a recorded violation or weakening comes with an explanation."""
     SIZE = auto()
     """A number of states or steps, or a rule that is never enabled."""
     COST = auto()

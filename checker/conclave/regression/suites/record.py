@@ -1,8 +1,8 @@
 """Records results in suite files, and preserves their comments and layout.
 
 ``_with_results`` computes each configuration as it should be, and ``_changes`` compares that with the file, key by
-key. Only the keys that differ are edited, and only for complete checks. A new violation gets an empty reason, which
-fails the suite until the user fills it in.
+key. Only the keys that differ are edited, and only for complete checks. A new violation or weakening
+(``weakenings.py``) gets an empty reason, which fails the suite until the user fills it in.
 
 A check can take long, so ``record`` locks the file, reads it again, and replaces it atomically. It keeps what was
 edited meanwhile, and refuses the result of a configuration whose inputs have changed.
@@ -35,10 +35,12 @@ from conclave.regression.suites.compare import (
 from conclave.regression.suites.dead_rules import dead_rules
 from conclave.regression.suites.evidence import defaults_of, is_unrefuted, simulation_options
 from conclave.regression.suites.limits import count_zones
+from conclave.regression.suites.reasons import as_written, missing_reasons
 from conclave.regression.suites.renaming import names_entry
 from conclave.regression.suites.result import SuiteResult
 from conclave.regression.suites.suite import NO_VIOLATION_FOUND, UNTIL, Configuration, read_suite
 from conclave.regression.suites.toml_editing import LIMITS, KeyPath, edited, set_names, set_value
+from conclave.regression.suites.weakenings import reasons_after
 from conclave.regression.suites.weaker_proofs import limits_entry, unbounded_entry
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.election_properties import normalize_property_name
@@ -115,9 +117,8 @@ def unexplained(checked: Sequence[SuiteResult]) -> list[str]:
     lines = []
     for path in dict.fromkeys(result.configuration.suite for result in checked):
         for config in read_suite(path).configurations:
-            lacking = [name for name, reason in config.because.items() if not reason and name in config.expect]
-            if lacking and (path, config.name) in names:
-                lines.append(f"{path}:{config.line_of('because')}: {config.name}: {', '.join(lacking)}")
+            if (path, config.name) in names and (keys := missing_reasons(config)):
+                lines.append(f"{path}:{config.line_of('because')}: {config.name}: {', '.join(map(as_written, keys))}")
     return lines
 
 
@@ -131,29 +132,34 @@ def unfinished(checked: Sequence[SuiteResult]) -> list[str]:
     return [_title(result) for result in checked if _complete_result(result) is None]
 
 
-def record(checked: Sequence[SuiteResult]) -> None:
+def record(checked: Sequence[SuiteResult]) -> list[SuiteResult]:
     """Write the verdicts, sizes and counterexample lengths of all complete checks into their suites.
 
-    Concurrent edits are preserved. A new violation gets an empty reason, which fails the suite until it is filled in.
+    Concurrent edits are preserved. Return the results, without those that a suite could not take.
     If a suite cannot be written, or a configuration was edited meanwhile, record the others and raise ``UsageError``.
     """
     by_file: dict[Path, list[SuiteResult]] = {}
     for result in checked:
         by_file.setdefault(result.configuration.suite, []).append(result)
+    written: list[SuiteResult] = []
     with deferring_failures():
         for path, results in by_file.items():
             try:
-                if names := ", ".join(_record_in(path, results)):
+                taken = _record_in(path, results)
+                written += [r for r in results if r.configuration.name in taken]
+                lost = (r.configuration.name for r in results if r.configuration.name not in taken)
+                if names := ", ".join(f"{path}: {name}" for name in lost):
                     cause = "it has changed while it was checked"
                     raise UsageError(f"not recorded, since {cause}: {names}; check it again")
             except OSError as problem:
                 defer(UsageError(f"what was found cannot be recorded in {path}: {problem}"), path)
             except UsageError as problem:
                 defer(problem, path)
+    return written
 
 
-def _record_in(path: Path, checked: Sequence[SuiteResult]) -> list[str]:
-    """Record results in one suite, and return the configurations that were edited during the check."""
+def _record_in(path: Path, checked: Sequence[SuiteResult]) -> set[str]:
+    """Record results in one suite. Return the names of the configurations, except those edited during the check."""
     with locked(path):
         while True:
             before = path.read_bytes()
@@ -173,8 +179,7 @@ def _record_in(path: Path, checked: Sequence[SuiteResult]) -> list[str]:
             if any(True for r in current for _ in _changes(r)):
                 _write_runs(path.parent, current)
                 replace_file(path, after)
-            recorded = {r.configuration.name for r in current}
-            return [f"{path}: {r.configuration.name}" for r in checked if r.configuration.name not in recorded]
+            return {r.configuration.name for r in current}
 
 
 def _write_runs(folder: Path, checked: Sequence[SuiteResult]) -> None:
@@ -273,21 +278,12 @@ def _with_results(configuration: Configuration, result: Run) -> Configuration:
         if is_unrefuted(v) or (not v.is_final and v.property in configuration.unrefuted)
     ]
     outcomes |= dict.fromkeys(unrefuted, Outcome.UNKNOWN)
-    because = dict(configuration.because)
-    for name, outcome in outcomes.items():
-        needs_reason = outcome is not Outcome.HOLDS and name not in unrefuted
-        needed_reason = configuration.expected(name) is not Outcome.HOLDS and name not in configuration.unrefuted
-        if needed_reason and not needs_reason:
-            because.pop(name, None)
-        elif needs_reason and not needed_reason:
-            because.setdefault(name, "")
 
-    return replace(
+    recorded = replace(
         _with_evidence(configuration, result),
         unrefuted=tuple(unrefuted),
         recorded_with=VERSION,
         expect=outcomes,
-        because=because,
         properties=tuple(checked_properties(result)),
         skipped=tuple(name for name in configuration.skipped if name not in outcomes),
         never=tuple(dead_rules(configuration, result) or ()),
@@ -300,6 +296,7 @@ def _with_results(configuration: Configuration, result: Run) -> Configuration:
         bounds=bounds_entry(result) or configuration.bounds,
         chances=configuration.chances if result.chances is None else chances_entry(configuration, result),
     )
+    return replace(recorded, because=reasons_after(configuration, recorded, result))
 
 
 def _with_evidence(configuration: Configuration, result: Run) -> Configuration:

@@ -9,7 +9,7 @@ A suite is a TOML file::
     name = "one crash"
     parameters = { n = 3, crashes = 1 }
     expect = { uniqueness = "violated" }  # all other properties are expected to hold
-    because = { uniqueness = "…" }        # an empty reason fails until it is filled in
+    because = { uniqueness = "…" }        # also for weakenings (reasons.py); an empty reason fails
     never = ["trust_again"]               # rules that are expected never to be enabled
     large = true                          # checked only with --large
     engine = "auto"                       # any engine; only the explorer has sizes

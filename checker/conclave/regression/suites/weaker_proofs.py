@@ -36,7 +36,7 @@ def limits_entry(configuration: Configuration, result: Run) -> dict[str, list[st
                 one.stored for one in _to_guard(configuration, verdict, result.model, with_limits)
             }
         elif not verdict.is_final and not is_unrefuted(verdict):
-            table[verdict.property] = {*_recorded(configuration, verdict)}
+            table[verdict.property] = {*recorded_limits(configuration, verdict)}
 
     if len(table) > 1:
         assumed = {one.stored for verdict in result.verdicts for one in verdict.assumptions}
@@ -70,30 +70,53 @@ def assumption_entries(configuration: Configuration, result: Run, verdict: Verdi
     if name in configuration.unbounded and (bounds := _bounds_on_numbers(verdict)):
         yield compared(Topic.LIMITS, name, "a proof for all numbers", f"that it holds {describe_cutoffs(bounds)}", name)
 
-    renaming = Renaming(configuration.names, result.model)
-    recorded = in_present_form(_recorded(configuration, verdict), verdict, result.model, renaming)
-    if LimitKind.MODEL_ERRORS.value in recorded or _has_no_errors(result):
-        recorded += [limit.kind.value for limit in verdict.limits if limit.excludes_errors]
-
-    if not configuration.is_shipped:
-        recorded += [form for fix in corrections_of(type(result.model)) for form in fix.assumptions]
-
-    with_limits = configuration.limits is not None and not configuration.sizes
-    new = gained(_to_guard(configuration, verdict, result.model, with_limits), recorded)
-    for one, changes in _renamed(new, recorded, result.model, renaming).items():
-        new = [other for other in new if other != one]
-        for old, present in changes.items():
-            if not renaming.is_recorded(old) and present in result.model.variables:
-                guess = f"{present} is taken for {old}, renamed"
-                entry = compared(Topic.LIMITS, "a variable in limits", old, present, name)
-                yield replace(entry, status=Status.UNRECORDED, guess=guess)
-    if weakening := [one for one in new if was_compared(one, configuration, recorded)]:
+    found = _Gains(configuration, result, verdict)
+    for old, present in found.guessed_names:
+        entry = compared(Topic.LIMITS, "a variable in limits", old, present, name)
+        yield replace(entry, status=Status.UNRECORDED, guess=f"{present} is taken for {old}, renamed")
+    if weakening := found.compared:
         actual = f"a weaker one, which is limited to: {'; '.join(sorted({*map(str, weakening)}))}"
         yield compared(Topic.LIMITS, name, "the recorded proof", actual, name)
     elif configuration.may_predate("0.11.0") and not configuration.is_shipped:  # later ones store the same kinds
-        for one in new:
+        for one in found.new:
             if one.kind is not AssumptionKind.EARLY_TIMEOUTS:  # the sizes or the parameters show these
                 yield LedgerEntry(Topic.LIMITS, name, "nothing", str(one), Status.UNRECORDED, name)
+
+
+def new_assumptions(configuration: Configuration, result: Run, verdict: Verdict) -> list[Assumption]:
+    """Return the assumptions that make a proof weaker than the recorded one."""
+    return _Gains(configuration, result, verdict).compared
+
+
+class _Gains:
+    """The assumptions of a proof that its suite lacks.
+
+    new: all of them, except those that are recorded under other names.
+    compared: those of a kind that the recording version stored.
+    guessed_names: the former and the present name of each variable whose renaming the suite cannot confirm.
+    """
+
+    def __init__(self, configuration: Configuration, result: Run, verdict: Verdict) -> None:
+        model = result.model
+        renaming = Renaming(configuration.names, model)
+        recorded = in_present_form(recorded_limits(configuration, verdict), verdict, model, renaming)
+        if LimitKind.MODEL_ERRORS.value in recorded or _has_no_errors(result):
+            recorded += [limit.kind.value for limit in verdict.limits if limit.excludes_errors]
+
+        if not configuration.is_shipped:
+            recorded += [form for fix in corrections_of(type(model)) for form in fix.assumptions]
+
+        with_limits = configuration.limits is not None and not configuration.sizes
+        lacking = gained(_to_guard(configuration, verdict, model, with_limits), recorded)
+        renamed = _renamed(lacking, recorded, model, renaming)
+        self.new = [one for one in lacking if one not in renamed]
+        self.compared = [one for one in self.new if was_compared(one, configuration, recorded)]
+        self.guessed_names = [
+            (old, present)
+            for changes in renamed.values()
+            for old, present in changes.items()
+            if not renaming.is_recorded(old) and present in model.variables
+        ]
 
 
 def _renamed(
@@ -126,7 +149,7 @@ def _to_guard(configuration: Configuration, verdict: Verdict, model: Model, with
     return [one for one in assumptions if not (is_stated and one.kind is AssumptionKind.EARLY_TIMEOUTS)]
 
 
-def _recorded(configuration: Configuration, verdict: Verdict) -> list[str]:
+def recorded_limits(configuration: Configuration, verdict: Verdict) -> list[str]:
     table = configuration.limits or {}
     return [*table.get(_ALL_PROOFS, ()), *table.get(verdict.property, ())]
 
