@@ -9,7 +9,7 @@ import pytest
 from conclave.checking.loading.find_model import unload_edited
 from conclave.command.common import EXIT_FAILED, EXIT_OK, EXIT_USAGE
 from conclave.command.main import main
-from tests.editing import edited
+from tests.editing import edited, with_reasons
 
 MODEL = """\
 from conclave import Bool, Election, Map, eventually, invariant, rule, temporal, when
@@ -70,7 +70,8 @@ def test_a_lost_property_is_a_difference(old: str, new: str, lost: str, capsys: 
     assert check() == EXIT_FAILED
     assert f"differs: {lost}: expected to be checked, found that it is not: " in capsys.readouterr().out
     assert check("--property", "agreement") == EXIT_OK
-    assert check("--record") == EXIT_OK
+    assert check("--record") == check() == EXIT_FAILED
+    Path("first.toml").write_text(with_reasons(Path("first.toml").read_text()))
     assert check() == EXIT_OK
 
 
@@ -81,11 +82,12 @@ def test_a_new_property_that_holds_is_none() -> None:
     assert check() == EXIT_OK
 
 
-def test_a_recorded_difference_is_not_a_failure(capsys: pytest.CaptureFixture[str]) -> None:
+def test_a_recorded_violation_fails_only_for_its_reason(capsys: pytest.CaptureFixture[str]) -> None:
     Path("first.py").write_text(edited(MODEL, "< 2", "< 1"))
-    assert check("--record") == EXIT_OK
+    assert check("--record") == EXIT_FAILED
     out = capsys.readouterr().out
     assert "  new  two" in out and "expect few lead: violated" in out
+    assert "the suite fails until you fill in" in out
     assert "FAIL" not in out and "as expected" not in out
 
 

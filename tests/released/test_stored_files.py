@@ -56,7 +56,7 @@ def test_a_suite_differs_at_most_in_a_property_that_is_newer_than_it(
     differences = re.findall("differs: (.*)", capsys.readouterr().out)
     assert differences == ["recovery: expected holds, found violated"] * status
     assert status == EXIT_OK or not knows_recovery
-    assert main(["check", "greeting.toml", "--record"]) == EXIT_OK
+    assert main(["check", "greeting.toml", "--record"]) == status  # a new violation lacks its reason
     assert results() == before
 
 

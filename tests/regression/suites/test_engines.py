@@ -55,7 +55,7 @@ def write_suite(engine, more='only = ["uniqueness"]'):
 
 
 def recorded():
-    assert main(["check", str(SUITE), "--record", "--all"]) == 0
+    assert main(["check", str(SUITE), "--record", "--all"]) == ('""' in SUITE.read_text())
     SUITE.write_text(with_reasons(SUITE.read_text()))
     return tomllib.loads(SUITE.read_text())["configuration"][0]
 

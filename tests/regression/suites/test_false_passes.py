@@ -80,8 +80,12 @@ class Regression(RuleBasedStateMachine):
 
         seat.write(self.model)
         self.suite.write_text("\n".join([*lines, ""]))
-        self.is_recorded = conclave("check", str(self.suite), "--large", "--record")[0] == 0
-        text = with_reasons(self.suite.read_text())
+        status, _ = conclave("check", str(self.suite), "--large", "--record")
+        if '""' in self.suite.read_text():
+            self.suite.write_text(with_reasons(self.suite.read_text()))
+            status, _ = conclave("check", str(self.suite), "--large", "--record")
+        self.is_recorded = status == 0
+        text = self.suite.read_text()
         self.suite.write_text(re.sub(r"(?m)^recorded_with.*\n", "", text) if is_old else text)
         self.recorded = seat
         self.seat = seat

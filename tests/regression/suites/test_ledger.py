@@ -20,7 +20,7 @@ from conclave.regression.suites.check_suites import SuiteOptions, check_one
 from conclave.regression.suites.record import record
 from conclave.regression.suites.suite import is_suite, read_suite
 from conclave.semantics.frontend.source import Origin
-from tests.editing import edited
+from tests.editing import edited, with_reasons
 from tests.random_cases import middle
 from tests.regression.suites.commands import conclave
 from tests.regression.suites.seats import BOUNDS, Seat
@@ -267,7 +267,8 @@ def test_a_claim_with_probability_1_is_weaker() -> None:
     check(0, "--record")
     MODEL.write_text(f"{source}    claims = with_probability_1('termination')\n")
     assert "limited to: probability 1" in check(1)
-    check(0, "--record")
+    assert "assumes_probability_1" in check(1, "--record")
+    SUITE.write_text(with_reasons(SUITE.read_text()))
     check(0)
 
 
