@@ -135,7 +135,7 @@ def _with_evidence(result: Run, evidence: Evidence) -> Run:
         case Ran(found):
             kept = (note for note in result.notes if not isinstance(note, NeverEnabledNote))
             notes = (*kept, *(note for note in found.notes if isinstance(note, NeverEnabledNote)))
-            return replace(result, notes=notes, unreached=found.unreached)
+            return replace(result, notes=notes, unreached=found.unreached, dead_code=None)
         case Assumed(name, assumptions):
             return result.with_assumptions(lambda proof: assumptions if proof.property == name else ())
         case Weakened(name, assumptions):
@@ -144,7 +144,7 @@ def _with_evidence(result: Run, evidence: Evidence) -> Run:
             looked = result.looked_beyond.union(names)
             return replace(result, looked_beyond=looked, holding_with_counters=holding, counted=search)
         case Unreached(lines):
-            return replace(result, unreached=lines)
+            return replace(result, unreached=lines, dead_code=None)
         case CutShort(is_interrupted):
             return replace(result, is_cut_short=True, interrupted=result.interrupted or is_interrupted)
         case str():

@@ -10,6 +10,7 @@ import shlex
 from collections import Counter
 from collections.abc import Sequence
 from dataclasses import asdict, replace
+from itertools import groupby
 from pathlib import Path
 from textwrap import indent
 from typing import Any, NamedTuple
@@ -29,7 +30,9 @@ from conclave.regression.suites.comparison_files import ComparisonResult
 from conclave.regression.suites.evidence import is_unrefuted
 from conclave.regression.suites.ledger import LedgerEntry, Topic
 from conclave.regression.suites.result import SuiteResult
-from conclave.regression.suites.suite import NO_VIOLATION_FOUND, Configuration, suite_files
+from conclave.regression.suites.suite import NO_VIOLATION_FOUND, Configuration, read_suite, suite_files
+from conclave.regression.suites.unrun_code import unrun_code
+from conclave.semantics.results.coverage import describe_lines
 from conclave.semantics.results.covering import shared_cutoffs
 from conclave.semantics.results.cutoffs import describe_cutoffs
 from conclave.semantics.results.engine_names import AUTO, EXPLORER, REPLAY
@@ -104,6 +107,7 @@ class SuiteTable:
         self, results: Sequence[SuiteResult], comparisons: Sequence[ComparisonResult], left_out: LeftOut, seconds: float
     ) -> None:
         """Print the comparisons, the totals, the failures, and what to do about them."""
+        _show_unrun_code(results)
         _show_comparisons(comparisons)
         _show_engine_totals(results)
         failed = [result for result in results if self._fails(result) and not result.is_stopped]
@@ -147,6 +151,15 @@ class SuiteTable:
             large = ["--large"] * any(r.configuration.large for r in failed)
             command = shlex.join(["conclave", "check", *paths, "--record", *large])
             print(f"If the new results are right, record them: {command}")
+
+
+def _show_unrun_code(results: Sequence[SuiteResult]) -> None:
+    """A configuration that is left out may run any line."""
+    for suite, group in groupby(results, lambda result: result.configuration.suite):
+        checked = list(group)
+        if (lines := unrun_code(checked)) and len(checked) == len(read_suite(suite).configurations):
+            note = f"no configuration of {suite.name} runs {describe_lines(lines)}; add one that does"
+            print(f"\n{wrap_text(note, 'note: ')}")
 
 
 def _difference_lines(checked: SuiteResult) -> list[str]:

@@ -27,7 +27,7 @@ from conclave.semantics.native.kernels.structs import PER_CHECK
 from conclave.semantics.native.predicates import ERROR_BIT
 from conclave.semantics.native.probes import BranchSample
 from conclave.semantics.native.successors import successors
-from conclave.semantics.results.coverage import UnreachedLines
+from conclave.semantics.results.coverage import UnreachedCode
 from conclave.semantics.transitions.execution_log import RuleExecution
 from conclave.semantics.transitions.system import CellState, LabelBlock, Predicate
 
@@ -41,7 +41,7 @@ _MIN_STEPS = 140
 
 @activity(AUDIT)
 @unmetered()
-def audit_search(exploration: Exploration) -> tuple[UnreachedLines, ...]:
+def audit_search(exploration: Exploration) -> UnreachedCode:
     """Compare the compiled model with Python, and return the lines of the author's rules that no step ran.
 
     Call it when the search is complete. Raises ``AuditError``.
@@ -76,12 +76,12 @@ def audit_search(exploration: Exploration) -> tuple[UnreachedLines, ...]:
         or exploration.system.ignored
         or not is_user_class(type(exploration.model))
     ):
-        return ()
+        return UnreachedCode()
 
-    from conclave.engines.audit.unreached import unreached_lines
+    from conclave.engines.audit.unreached import find_unreached
 
     taken = (sample.branches for sample in samples if not isinstance(sample.subjects[0], RuleExecution))
-    return unreached_lines(exploration.compiled.system, {node for branches in taken for node, _ in branches})
+    return find_unreached(exploration.compiled.system, {node for branches in taken for node, _ in branches})
 
 
 @activity(AUDIT)

@@ -16,11 +16,13 @@ from conclave.language.classes.referenced_names import reachable_names
 from conclave.semantics.compiler.branches import BranchFinder
 from conclave.semantics.frontend import core
 from conclave.semantics.frontend.lowering import lower
-from conclave.semantics.results.coverage import UnreachedLines
+from conclave.semantics.results.coverage import DeadCode, Line, UnreachedCode, UnreachedLines, lines_of
 from conclave.semantics.transitions.system import TransitionSystem
 
 _SIZE_NAMES = frozenset({"n", "Node"})
 """The number of nodes and their domain. Nearly every condition depends on them, so they count as no switch."""
+
+_HOOKS = ("forget", "wake", "forget_party", "wake_party")
 
 
 class _DeadBlock(NamedTuple):
@@ -31,25 +33,34 @@ class _DeadBlock(NamedTuple):
     conditions: Sequence[core.Node]
 
 
-def unreached_lines(system: TransitionSystem, reached: Collection[core.Node | None]) -> tuple[UnreachedLines, ...]:
-    """Return the lines for the note. ``reached`` holds the syntax nodes that some transition or predicate reached."""
-    own_functions = _lowered([type(system.model)])
-    dead = (block for function in own_functions for block in _dead_blocks(function, function.body, (), reached))
-    if not any(block.conditions for block in dead):
-        return ()
-
+def find_unreached(system: TransitionSystem, reached: Collection[core.Node | None]) -> UnreachedCode:
+    """``reached`` holds the syntax nodes that some transition or predicate reached."""
+    cls = type(system.model)
+    own_functions = _lowered([cls])
+    dead = [block for function in own_functions for block in _dead_blocks(function, function.body, (), reached)]
     reached_lines = {(node.at.file, node.position.line) for node in reached if isinstance(node, core.Statement)}
-    ranges = set()
-    for block in _Coverage(system, reached).unexplained():
-        statements = [
-            statement
-            for statement in core.walk(*block.statements)
-            if _is_worth_naming(statement) and (statement.at.file, statement.position.line) not in reached_lines
-        ]
-        if block.function in own_functions and statements:
-            last = max(getattr(statement.at.syntax, "end_lineno", 0) for statement in statements)
-            ranges.add(UnreachedLines(statements[0].at.file, statements[0].position.line, last))
-    return tuple(sorted(ranges))
+
+    def ranges(blocks: Iterable[_DeadBlock]) -> list[UnreachedLines]:
+        return [lines for block in blocks for lines in _range_to_name(block, reached_lines)]
+
+    notable = (block for block in dead if block.conditions or block.function.name in (*cls.rule_names, *_HOOKS))
+    dead_code = DeadCode(lines_of(ranges(dead)), lines_of(ranges(notable)))
+    if not any(block.conditions for block in dead):
+        return UnreachedCode((), dead_code)
+    noted = ranges(block for block in _Coverage(system, reached).unexplained() if block.function in own_functions)
+    return UnreachedCode(tuple(sorted({*noted})), dead_code)
+
+
+def _range_to_name(block: _DeadBlock, reached_lines: Collection[Line]) -> Iterator[UnreachedLines]:
+    """Yield the range from the first to the last statement of a block that is worth naming, if any is."""
+    statements = [
+        statement
+        for statement in core.walk(*block.statements)
+        if _is_worth_naming(statement) and (statement.at.file, statement.position.line) not in reached_lines
+    ]
+    if statements:
+        last = max(getattr(statement.at.syntax, "end_lineno", 0) for statement in statements)
+        yield UnreachedLines(statements[0].at.file, statements[0].position.line, last)
 
 
 class _Coverage:
