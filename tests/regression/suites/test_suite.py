@@ -306,7 +306,7 @@ def test_a_new_suite_gets_its_verdicts_and_requires_reasons(tmp_path: Path) -> N
     record(checked)
     (line,) = unexplained(checked)
     file, number, names = line.split(":", 2)
-    assert names == " two: uniqueness, agreement, no stuck state, recovery, no dead end"
+    assert names == " two: uniqueness, agreement, no_stuck_state, recovery, no_dead_end"
     assert Path(file).read_text().splitlines()[int(number) - 1].startswith("because =")
     two, one = check(path)
     assert one.as_expected
