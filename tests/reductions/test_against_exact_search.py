@@ -28,7 +28,7 @@ _TURNED_OFF_BY = {
         coordination formulas_of_steps branching_time""",
     "saturated_gaps": "bounded_terms counter bound",
     "por": """any_order partial_sends instant wall_clocks drift_rate pauses random_duration timer_for_each_peer
-        time_limit""",
+        time_limit timer_of_no_process stall""",
 }
 TURNED_OFF_BY = {name: _TURNED_OFF_BY.get(name, "").split() for name in REDUCTIONS}
 """The features with which a reduction may never be at work. It has to agree all the same."""

@@ -3,6 +3,7 @@
 import itertools
 import re
 import struct
+import sys
 import threading
 import weakref
 from array import array
@@ -209,8 +210,12 @@ def test_each_part_is_state(is_ordered):
 def test_the_position_in_a_sequence_is_state_or_is_refused(generator, items):
     """Python 3.15 hides it."""
     first, second = (after(generator(items), next, times) for times in (1, 2))
-    with suppress(UnreadableState):
-        assert Snapshot({}).freeze(first) != Snapshot({}).freeze(second)
+    try:
+        frozen = [Snapshot({}).freeze(each) for each in (first, second)]
+    except UnreadableState:
+        assert sys.version_info >= (3, 15)
+    else:
+        assert frozen[0] != frozen[1]
 
 
 def test_each_class_with_a_reader_of_its_own_is_tried():
