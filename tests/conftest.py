@@ -85,6 +85,9 @@ def pytest_configure(config: pytest.Config) -> None:
     # Trials would slow down every test with a violation. Tests of advice ask for the fixture `trials`.
     budgets.TRIAL_WORK = budgets.TIMED_TRIAL_WORK = 0
 
+    # Many tests of suites have a model that works only for its own n. `test_changed_neighbors.py` sets this again.
+    budgets.RECORD_NEIGHBORS_WORK = 0
+
 
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
     """The pages of the manual come first: they take longest, and no core is to wait."""

@@ -207,6 +207,16 @@ ISOLATION_WORK = 10.0
 ISOLATION_SHARE = 0.25
 """Or this share of ``--seconds``, if that is more. The verdicts are printed only afterwards."""
 
+# The configurations next to those of a changed model, in ``conclave diff`` and ``check --record``.
+
+NEIGHBOR_WORK = 3.0
+"""For the states of each. If they are too many, random runs get half as much again."""
+DIFF_NEIGHBORS_WORK = 30.0
+RECORD_NEIGHBORS_WORK = 30.0
+"""For all those of one model, in each of the two commands."""
+OLD_NEIGHBOR_WORK = 12.0
+"""For the old version, if the new one fails. A proof takes longer than a counterexample."""
+
 # Explanations.
 
 WHY_WORK = 2.0

@@ -9,6 +9,7 @@ It assumes that no message takes longer than the latency. Nodes may crash. Then
 * all live nodes eventually follow the highest live node.
 
 It fails on a slow link: a node that misses the heartbeats leads beside the highest one.
+After a restart, too, two nodes may lead for a moment.
 """
 
 from __future__ import annotations

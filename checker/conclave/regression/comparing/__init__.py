@@ -12,6 +12,9 @@ Runs are compared by what is observable in them (``observations.py``).
 ``timing.py`` adds durations, assumptions, and the runs with more early timeouts. If an ``int`` grows forever,
 ``growing_numbers.py`` gives the proof a wide one, and the state graphs a bound.
 
+``neighbors.py`` searches a changed model with other numbers of nodes and faults, and ``offers.py`` adds the
+configurations that fail there to its suite, for ``conclave check --record``.
+
 ``by_rules.py`` combines the last two, which need no graph. ``changed_models.py`` finds the versions in a Git
 repository, and ``old_tree.py`` loads the old one. For mutants, start with ``mutation_testing.py``; ``mutants.py``
 generates them.

@@ -24,6 +24,7 @@ from conclave.language.data.domains import Domain, Initial
 from conclave.language.model import Model
 from conclave.language.params import Parameter
 from conclave.regression.comparing.coverage import Line
+from conclave.regression.comparing.difference import EnterTree
 from conclave.semantics.frontend.source import FunctionSource, source_of
 from conclave.semantics.traces.author_code import AuthorCode
 from conclave.systems.actors.actor import Actor
@@ -65,6 +66,16 @@ def declarations_of(model: Model) -> list[str]:
     return sorted(filter(None, (_constant(value) for value in members if not isinstance(value, FunctionType))))
 
 
+def has_other_code(old: Model, new: Model, in_old: EnterTree, in_new: EnterTree) -> bool:
+    """Return whether the statements or declarations of two versions differ in more than names and order."""
+    with in_old():
+        before = statements_of(old)
+    with in_new():
+        after = statements_of(new)
+    changed = changed_statements(before, after, (type(old), type(new)))
+    return any(changed) or declarations_of(old) != declarations_of(new)
+
+
 def changed_statements(
     old: Sequence[Statement], new: Sequence[Statement], models: tuple[type[Model], type[Model]]
 ) -> tuple[list[Statement], list[Statement]]:
@@ -73,7 +84,9 @@ def changed_statements(
         {*dir(model), *(statement.function for statement in side)}
         for model, side in zip(models, (old, new), strict=True)
     )
-    renamed = (old_names ^ new_names) - hook_names([Actor])
+    # A variable may hide an inherited name, such as ``leader``, which the other version then has, too.
+    variables = models[0].declared_variables.keys() ^ models[1].declared_variables.keys()
+    renamed = ((old_names ^ new_names) - hook_names([Actor])) | variables
     before = _by_function(old, renamed)
     after = _by_function(new, renamed)
 

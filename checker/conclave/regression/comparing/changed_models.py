@@ -41,6 +41,8 @@ class SkipReason(Enum):
     MISTAKE = "ERROR"
     LEFT_OUT = "left out"
     """The suite calls a configuration large, or the change cannot have touched a model that has ever worked."""
+    SCOPE = "scope"
+    """The versions are the same in the configurations that were tried, and nothing is known of the others."""
 
 
 @dataclass(frozen=True)
@@ -54,7 +56,12 @@ class NotCompared:
     @property
     def status(self) -> Status:
         """A new model changes no behavior that anyone relies on."""
-        statuses = {SkipReason.NEW: Status.MET, SkipReason.LEFT_OUT: Status.SKIPPED, SkipReason.REMOVED: Status.DIFFERS}
+        statuses = {
+            SkipReason.NEW: Status.MET,
+            SkipReason.SCOPE: Status.MET,
+            SkipReason.LEFT_OUT: Status.SKIPPED,
+            SkipReason.REMOVED: Status.DIFFERS,
+        }
         return statuses.get(self.reason, Status.UNCHECKED)
 
 

@@ -1,47 +1,61 @@
 """Chooses the configurations in which two versions of a model are compared, and finds the changes that none covers.
 
 First come those of the command line, or else of the suites of both versions, or else the defaults and the faults that
-the model says it ``survives``. If all are the same although code has changed (``changed_code.py``), further ones
-follow: with those faults, with the changed defaults that the suite overrides, and with each single fault or switch.
+the model says it ``survives``. If code has changed (``changed_code.py``), their neighbors are searched for a new
+violation (``neighbors.py``). If all is the same, further configurations follow: with those faults, with the changed
+defaults that the suite overrides, and with each single fault or switch.
 A changed statement that none of them runs (``coverage.py``) is unknown.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
+from itertools import chain
 from os.path import relpath
 from pathlib import Path
-from typing import Any
 
 from conclave.base.deadline import Deadline
 from conclave.base.errors import ConclaveError, UsageError
-from conclave.checking.race_limit import with_zones_for_races
-from conclave.checking.settled_start import with_zones_for_settled
+from conclave.checking import budgets
 from conclave.explaining.faults.faults import faults_of, in_units_of
+from conclave.explaining.shrinking.simplification import simplify_traces
 from conclave.language.faults.survived import survived_faults
-from conclave.language.lemmas import needs_history
 from conclave.language.model import Model
 from conclave.language.parameter_text import parse_parameters, shown_parameters
-from conclave.regression.comparing.changed_code import Statement, changed_statements, declarations_of, statements_of
+from conclave.regression.comparing.changed_code import (
+    Statement,
+    changed_statements,
+    declarations_of,
+    has_other_code,
+    statements_of,
+)
 from conclave.regression.comparing.changed_models import NotCompared, SkipReason
 from conclave.regression.comparing.coverage import Line, covered_lines
-from conclave.regression.comparing.difference import VersionChange
+from conclave.regression.comparing.difference import BehaviorDifference, VersionChange
+from conclave.regression.comparing.neighbors import (
+    NeighborResult,
+    NeighborSearch,
+    Origin,
+    Parameters,
+    Side,
+    latest,
+    neighbors_of,
+)
 from conclave.regression.comparing.old_tree import ModelVersion
+from conclave.regression.comparing.suite_request import as_configured, unrestricted
 from conclave.regression.comparing.versions import compare_versions
-from conclave.regression.suites.deciding import with_settings
+from conclave.regression.suites.missed_violations import FAILURES
 from conclave.regression.suites.model_suites import smallest_first, suites_for
 from conclave.regression.suites.suite import Configuration, Suite, read_suite
-from conclave.semantics.requests.property_selection import existing_properties
+from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.request import Request
-from conclave.semantics.results.engine_names import EVERY_N, EXPLORER
+from conclave.semantics.results.passing import Status
+from conclave.semantics.traces.trace_text import join_with_and
 
 _FURTHER_SECONDS = 30.0
 """For a configuration that the user has not asked for, unless there is a time limit."""
 _SPARE_DIVISOR = 6
 """Nobody has asked for a further fault if all changed lines have run. So it gets less time, and may stay undecided."""
-
-Parameters = Sequence[str] | Mapping[str, Any]
-"""As on the command line, or as in a suite."""
 
 
 @dataclass(frozen=True)
@@ -77,6 +91,7 @@ class _Compared:
     case: _Case
     requests: tuple[Request, Request]
     change: VersionChange
+    has_other_code: bool
 
 
 class VersionPair:
@@ -117,10 +132,74 @@ class VersionPair:
         for config in large:
             title = f"{self._name}: {config.name}: it is large, and not compared without --large"
             yield NotCompared(SkipReason.LEFT_OUT, title)
-        if all(one.change.is_none for one in compared):
-            yield from self._for_defaults(compared)
-            yield from self._for_unrun_code(compared)
-            yield from self._for_survives()
+        yield from self._beyond(compared)
+
+    def _beyond(self, compared: Sequence[_Compared]) -> Iterator[VersionChange | NotCompared]:
+        """Yield what further configurations show. If all is the same, end with the scope of that answer."""
+        findings = []
+        for finding in self._search_neighbors(compared):
+            findings.append(finding)
+            if finding.unshared:
+                yield self._blamed(finding)
+                return
+        if not all(one.change.is_none for one in compared):
+            return
+
+        is_same = True
+        for item in chain(self._for_defaults(compared), self._for_unrun_code(compared), self._for_survives()):
+            is_same &= item.status is Status.MET
+            yield item
+        if is_same:
+            yield self._scope(compared, findings)
+
+    # Neighbors.
+
+    def _search_neighbors(self, compared: Sequence[_Compared]) -> Iterator[NeighborResult]:
+        """Parameters on the command line ask about one configuration, and one new violation is answer enough."""
+        options = self._options
+        if options.parameters or not compared[0].has_other_code or any(map(_has_new_violation, compared)):
+            return iter(())
+        origins = [
+            Origin(one.requests[1].model, one.case.parameters, one.case.configuration, one.case.added)
+            for one in compared
+        ]
+        fixed = {setting.partition("=")[0] for setting in (*options.old_settings, *options.new_settings)}
+        with self._new.entered():
+            neighbors = neighbors_of(origins, [origin.model for origin in origins], fixed)
+        old = Side(self._old, options.old_settings)
+        new = Side(self._new, options.new_settings)
+        search = NeighborSearch(old, new, budgets.DIFF_NEIGHBORS_WORK, options.memory, options.seconds)
+        return search.findings(neighbors)
+
+    def _blamed(self, finding: NeighborResult) -> VersionChange | NotCompared:
+        """A violation is a change only if the old version is known to lack it."""
+        title = f"{self._name}: {finding.neighbor}"
+        old = finding.old
+        new = finding.new
+        undecided = finding.unshared if old is None else [v.property for v in old.verdicts if not v.is_final]
+        names = [name for name in finding.unshared if name not in undecided]
+        if old is None or new is None or not names:
+            problem = f"the new version violates {join_with_and(finding.unshared)}, and the old one is not decided"
+            return NotCompared(SkipReason.UNKNOWN, title, f"{problem}; give these parameters to compare them")
+
+        old, new = (replace(run, verdicts=tuple(v for v in run.verdicts if v.property in names)) for run in (old, new))
+        with self._new.entered():
+            new = simplify_traces(new, deadline=Deadline(self._options.seconds))
+        entered = (self._old.entered, self._new.entered)
+        return VersionChange(title, old, new, BehaviorDifference(), *entered, is_exhaustive=False)
+
+    def _scope(self, compared: Sequence[_Compared], findings: Sequence[NeighborResult]) -> NotCompared:
+        shown = (shown_parameters(one.requests[1].model) for one in compared)
+        same = dict.fromkeys(" ".join(f"{name}={text}" for name, text in one.items()) for one in shown)
+        searched = [one for one in findings if one.new is not None]
+        groups = {
+            "no new violation with": [one for one in findings if one.is_decided],
+            "no new violation in a part of the runs with": [one for one in searched if not one.is_decided],
+            "not searched:": [one for one in findings if one.new is None],
+        }
+        lines = [f"{words} {'; '.join(str(one.neighbor) for one in group)}" for words, group in groups.items() if group]
+        title = f"the same with {'; '.join(one or 'its defaults' for one in same)}"
+        return NotCompared(SkipReason.SCOPE, f"{self._name}: {title}; other parameters may differ", "\n".join(lines))
 
     # The configurations that are asked for.
 
@@ -199,8 +278,9 @@ class VersionPair:
 
         # Each fault counts, even if the changed lines have run: it may reach other values, or other parts of them.
         additions = self._additions(base.requests[1].model) if any(unrun) or not self._options.parameters else []
+        config = base.case.configuration and unrestricted(base.case.configuration)
         for added in dict.fromkeys([*survived, *additions]):
-            case = replace(base.case, added=(*base.case.added, *added), configuration=_unrestricted(base.case))
+            case = replace(base.case, added=(*base.case.added, *added), configuration=config)
             is_needed = added in survived or any(unrun)
             try:
                 requests = self._requests(case, self._further_seconds / (1 if is_needed else _SPARE_DIVISOR))
@@ -285,7 +365,7 @@ class VersionPair:
         """Raise ``UsageError`` if a version refuses the parameters."""
         options = self._options
         old_settings, new_settings = (
-            _latest([*case.added, *own]) for own in (options.old_settings, options.new_settings)
+            latest([*case.added, *own]) for own in (options.old_settings, options.new_settings)
         )
         new = self._new.instantiate(case.parameters, new_settings)
         try:
@@ -300,22 +380,19 @@ class VersionPair:
 
     def _request(self, version: ModelVersion, model: Model, case: _Case, deadline: Deadline) -> Request:
         request = Request(model, version.name, (), self._options.memory, deadline, self._options.threads)
-        config = case.configuration
-        if config is None:
-            return request
         with version.entered():
-            names = existing_properties(model, config.only)
-            if config.engine != EVERY_N:  # only its proofs can ask about the past
-                names -= {name.replace("_", " ") for name in model.lemma_names if needs_history(model, name)}
-            request = with_settings(request.for_properties(sorted(names)), config)
-            request = with_zones_for_settled(request, EXPLORER) if config.settled else request
-            return request if config.races is None else with_zones_for_races(request, EXPLORER)
+            return as_configured(request, case.configuration)
 
     def _compare(self, case: _Case, requests: tuple[Request, Request], reason: str = "") -> _Compared:
         title = ", ".join(filter(None, [self._title(case, requests[1].model), reason]))
         entered = (self._old.entered, self._new.entered)
-        change = compare_versions(title, *requests, self._options.visible, *entered, case.configuration)
-        return _Compared(case, requests, change)
+        old, new = requests
+        is_edited = has_other_code(old.model, new.model, *entered)
+        if not is_edited and old.model.parameters == new.model.parameters and Traits.of(new.model).has_compiled_steps:
+            # Widening takes most of the time, and cannot tell the same statements apart.
+            old, new = (request.with_tactics(widening_seconds=0) for request in requests)
+        change = compare_versions(title, old, new, self._options.visible, *entered, case.configuration)
+        return _Compared(case, requests, change, is_edited)
 
     def _title(self, case: _Case, model: Model | None = None) -> str:
         if case.configuration is not None:
@@ -334,30 +411,22 @@ def configurations_of(versions: Sequence[ModelVersion], suites: Sequence[Suite])
     return smallest_first(next(filter(None, selected), []), with_large=True)
 
 
-def _unrestricted(case: _Case) -> Configuration | None:
-    """Return a configuration for further faults. It keeps the limits of the search, and asks about all properties."""
-    config = case.configuration
-    if config is None:
-        return None
-    plain = Configuration(config.suite, config.index, config.model, config.name, config.parameters)
-    return replace(plain, bounded=config.bounded, races=config.races, settled=config.settled, chances=config.chances)
-
-
 def _accepts(version: ModelVersion, case: _Case) -> bool:
     with suppress(ConclaveError):
-        version.instantiate(case.parameters, _latest(case.added))
+        version.instantiate(case.parameters, latest(case.added))
         return True
     return False
+
+
+def _has_new_violation(compared: _Compared) -> bool:
+    changed = ((before, after) for _, before, after in compared.change.verdicts() if after is not None)
+    return any(after.outcome in FAILURES and (before is None or before.is_proof) for before, after in changed)
 
 
 def _has(compared: _Compared, assignments: Sequence[str]) -> bool:
     """Return whether a configuration has set all these parameters."""
     shown = shown_parameters(compared.requests[1].model)
     return all(assignment.partition("=")[0] in shown for assignment in assignments)
-
-
-def _latest(assignments: Sequence[str]) -> list[str]:
-    return list({assignment.partition("=")[0]: assignment for assignment in assignments}.values())
 
 
 def _functions(unrun: Sequence[Sequence[Statement]]) -> str:

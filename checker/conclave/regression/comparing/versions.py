@@ -40,7 +40,12 @@ from conclave.language.model import Model
 from conclave.language.timeouts.parameters import LEADER_WITHIN
 from conclave.language.timers import has_instants
 from conclave.language.units import with_unit
-from conclave.regression.comparing.beyond_horizon import violations_beyond, with_runs_of, with_wider_runs_of
+from conclave.regression.comparing.beyond_horizon import (
+    violations_beyond,
+    with_runs_of,
+    with_shared_violations,
+    with_wider_runs_of,
+)
 from conclave.regression.comparing.by_rules import (
     RuleComparison,
     RuleDifferences,
@@ -235,7 +240,8 @@ class _Comparison:
         return self._if_states_fit(FEW_STATES) or self._without_states()
 
     def _change(self, before: Run, after: Run, difference: BehaviorDifference, **fields: Any) -> VersionChange:
-        """A violation is no change if only one version has found it within the time for widening."""
+        """A violation is no change if only one version has found it within its time."""
+        before = with_shared_violations(after, self._in_new, before, self._in_old, self._old)
         before = with_wider_runs_of(after, self._in_new, before, self._in_old, self._old)
         after = with_wider_runs_of(before, self._in_old, after, self._in_new, self._new)
         return VersionChange(self._title, before, after, difference, self._in_old, self._in_new, **fields)

@@ -1,0 +1,233 @@
+"""Searches the neighbors of some configurations for violations, after the code of a model has changed.
+
+A *neighbor* has one node more or less, one more fault, or a crash with a restart. The searches share a budget of
+work, so every machine gets equally far. The old version is asked only about what the new one violates.
+``conclave diff`` (``pairs.py``) and ``conclave check --record`` (``offers.py``) both use this.
+"""
+
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from contextlib import suppress
+from dataclasses import dataclass, replace
+from itertools import chain, zip_longest
+from typing import Any
+
+from conclave.base.deadline import GaveUp, interruptible, reraising_ctrl_c
+from conclave.base.errors import ConclaveError, ModelMistake, UsageError
+from conclave.base.work import Allowance, spending
+from conclave.checking import budgets
+from conclave.checking.run_engine import run_engine
+from conclave.explaining.faults.faults import faults_of
+from conclave.language.faults.skew import SKEW
+from conclave.language.model import Model
+from conclave.language.parameter_text import shown_parameters
+from conclave.language.properties import NO_MODEL_ERROR
+from conclave.language.timeouts.parameters import START_WITHIN
+from conclave.regression.comparing.beyond_horizon import with_runs_of
+from conclave.regression.comparing.old_tree import ModelVersion
+from conclave.regression.comparing.suite_request import as_configured, unrestricted
+from conclave.regression.suites.missed_violations import FAILURES
+from conclave.regression.suites.suite import Configuration
+from conclave.semantics.interpreter.rebinder import Rebinder
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.engine_names import EXPLORER, SIMULATE
+from conclave.semantics.results.verdict import Run, Verdict
+
+Parameters = Sequence[str] | Mapping[str, Any]
+"""As on the command line, or as in a suite."""
+
+_AMOUNTS_OF_TIME = ("drift", SKEW, START_WITHIN)
+_FEWEST_NODES = 2
+_PURPOSE = "the search of a further configuration"
+
+
+@dataclass(frozen=True)
+class Origin:
+    """A configuration whose neighbors are searched. ``model`` is the new version with these parameters."""
+
+    model: Model
+    parameters: Parameters
+    configuration: Configuration | None = None
+    added: Sequence[str] = ()
+
+
+@dataclass(frozen=True)
+class Neighbor:
+    origin: Origin
+    counts: Mapping[str, int]
+    """The parameters in which it differs from its origin."""
+
+    @property
+    def assignments(self) -> list[str]:
+        return [f"{name}={count}" for name, count in self.counts.items()]
+
+    def __str__(self) -> str:
+        shown = {**shown_parameters(self.origin.model), **self.counts}
+        return " ".join(f"{name}={value}" for name, value in shown.items())
+
+
+@dataclass(frozen=True)
+class NeighborResult:
+    """The results in one neighbor.
+
+    new: None if the budget has ended before a search, or if the model cannot be compiled with these parameters.
+    old: None unless the new version fails, and there is an old one that has such a configuration.
+    """
+
+    neighbor: Neighbor
+    new: Run | None
+    old: Run | None = None
+
+    @property
+    def is_decided(self) -> bool:
+        return self.new is not None and all(verdict.is_final for verdict in self.new.verdicts)
+
+    @property
+    def violated(self) -> list[str]:
+        return _failures(self.new)
+
+    @property
+    def unshared(self) -> list[str]:
+        """The violations that the old version is not known to have."""
+        return [name for name in self.violated if name not in _failures(self.old)]
+
+
+def counts_of(model: Model) -> dict[str, int]:
+    """Return the number of nodes and the budgets of faults, as far as the model has them and they are numbers."""
+    faults = (fault for fault in faults_of(type(model)) if fault.values.keys().isdisjoint(_AMOUNTS_OF_TIME))
+    names = ["n", *(name for fault in faults for name, value in fault.values.items() if type(value) is int)]
+    declared = model.declared_parameters
+    texts = {name: declared[name].show(model.parameters[name]) for name in names if name in model.parameters}
+    return {name: int(text) for name, text in texts.items() if text.isdigit()}
+
+
+def neighbors_of(origins: Sequence[Origin], known: Sequence[Model], fixed: Collection[str] = ()) -> list[Neighbor]:
+    """Return each neighbor once, unless it is ``known`` or changes a ``fixed`` parameter. The origins take turns."""
+    seen = [dict(model.parameters) for model in known]
+    counted = [(origin, counts_of(origin.model)) for origin in origins]
+    has_crashes = any(counts.get("crashes") for _, counts in counted)
+    turns = zip_longest(*([Neighbor(one, step) for step in _steps(counts, has_crashes)] for one, counts in counted))
+    neighbors = []
+    for neighbor in filter(None, chain.from_iterable(turns)):
+        parameters = {**neighbor.origin.model.parameters, **neighbor.counts}
+        if parameters not in seen and neighbor.counts.keys().isdisjoint(fixed):
+            seen.append(parameters)
+            neighbors.append(neighbor)
+    return neighbors
+
+
+def _steps(counts: Mapping[str, int], has_crashes: bool) -> Iterator[dict[str, int]]:
+    """Yield the parameters that lead to each neighbor. No step lets all nodes crash permanently.
+
+    has_crashes: whether any origin has a crash. If so, only such origins get a restart.
+    """
+    nodes = counts.get("n")
+    crashes = counts.get("crashes", 0)
+    restarts = counts.get("restarts", 0)
+    if nodes is not None:
+        yield {"n": nodes + 1}
+        if nodes > _FEWEST_NODES:
+            yield {"n": nodes - 1} | ({"crashes": crashes - 1} if crashes - restarts == nodes - 1 else {})
+    if "crashes" in counts and "restarts" in counts and (crashes or not has_crashes):
+        yield {"crashes": max(crashes, 1), "restarts": min(restarts + 1, max(crashes, 1))}
+
+    others = [name for name, count in counts.items() if count and name not in ("n", "crashes", "restarts")]
+    if "crashes" in counts:
+        for more in (1,) if crashes or others else (1, 2):
+            if nodes is None or crashes + more - restarts < nodes:
+                yield {"crashes": crashes + more}
+    yield from ({name: counts[name] + 1} for name in others)
+
+
+@dataclass(frozen=True)
+class Side:
+    """A version, with the parameters that it alone has."""
+
+    version: ModelVersion
+    settings: Sequence[str] = ()
+
+
+class NeighborSearch:
+    """``work`` is for all searches of the new version, and ``seconds`` is the user's time limit for each."""
+
+    def __init__(
+        self, old: Side | None, new: Side, work: float, memory: int | None, seconds: float | None = None
+    ) -> None:
+        self._old = old
+        self._new = new
+        self._memory = memory
+        self._seconds = seconds
+        self._allowance = Allowance(work, _PURPOSE)
+
+    def findings(self, neighbors: Sequence[Neighbor]) -> Iterator[NeighborResult]:
+        """Leave out the neighbors that the new version refuses."""
+        for neighbor in neighbors:
+            with reraising_ctrl_c():
+                finding = NeighborResult(neighbor, None) if self._allowance.is_spent() else self._finding(neighbor)
+            if finding is not None:
+                yield finding
+
+    def _finding(self, neighbor: Neighbor) -> NeighborResult | None:
+        try:
+            with spending(self._allowance):
+                new = self._search(self._new, neighbor, (), budgets.NEIGHBOR_WORK)
+        except UsageError:
+            return None
+        except GaveUp, ModelMistake:
+            return NeighborResult(neighbor, None)
+        return NeighborResult(neighbor, new, self._in_old_version(neighbor, new))
+
+    def _in_old_version(self, neighbor: Neighbor, new: Run) -> Run | None:
+        violated = _failures(new)
+        if self._old is None or not violated:
+            return None
+        with suppress(GaveUp, ConclaveError):
+            old = self._search(self._old, neighbor, violated, budgets.OLD_NEIGHBOR_WORK)
+            return with_runs_of(new, self._new.version.entered, old, self._old.version.entered)
+        return None
+
+    def _search(self, side: Side, neighbor: Neighbor, names: Sequence[str], work: float) -> Run:
+        """Explore the states, and take random runs if they are too many. ``names`` is empty for all properties."""
+        origin = neighbor.origin
+        config = origin.configuration and unrestricted(origin.configuration, origin.configuration.only)
+        with spending(Allowance(work, _PURPOSE), self._seconds) as deadline:
+            with interruptible(deadline):  # binding actors executes their code
+                settings = [*origin.added, *neighbor.assignments, *side.settings]
+                model = side.version.instantiate(origin.parameters, latest(settings))
+            with side.version.entered():
+                request = Request(model, side.version.name, (), self._memory, deadline, threads=1, widening_seconds=0)
+                request = as_configured(request, config)
+                if names:
+                    asked = [name for name in names if name in request.selection.names]
+                    request = request.for_properties(asked or [NO_MODEL_ERROR.name])
+                result = _checked(request, EXPLORER)
+
+        undecided = [verdict.property for verdict in result.verdicts if not verdict.is_final]
+        if not undecided or (_failures(result) and not names):
+            return result
+        with spending(Allowance(work / 2, _PURPOSE), self._seconds) as deadline, side.version.entered():
+            runs = request.about(Rebinder.of(model).fresh()).until(deadline).for_properties(undecided)
+            with suppress(GaveUp, ConclaveError):
+                sample = _checked(runs.with_options({"runs": budgets.SAMPLED_RUNS}), SIMULATE)
+                found = {verdict.property: verdict for verdict in sample.verdicts if _has_failed(verdict)}
+                result = replace(result, verdicts=tuple(found.get(v.property, v) for v in result.verdicts))
+        return result
+
+
+def latest(assignments: Sequence[str]) -> list[str]:
+    """Keep the last assignment to each parameter."""
+    return list({assignment.partition("=")[0]: assignment for assignment in assignments}.values())
+
+
+def _checked(request: Request, engine: str) -> Run:
+    result = run_engine(request, engine)
+    if result.interrupted:
+        raise KeyboardInterrupt
+    return result
+
+
+def _has_failed(verdict: Verdict) -> bool:
+    return verdict.outcome in FAILURES
+
+
+def _failures(result: Run | None) -> list[str]:
+    return [] if result is None else [verdict.property for verdict in result.verdicts if _has_failed(verdict)]
