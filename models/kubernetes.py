@@ -151,9 +151,6 @@ class Kubernetes(Election, survives="crashes=1 party_cuts=1"):
         self.leads[i] = False
         self.has_seen[i] = False
 
-    def __reaches_service__(self, i: int) -> bool:
-        return not self.cut_off[i]
-
     def is_leader(self, i: int) -> bool:
         return self.leads[i]
 

@@ -43,7 +43,8 @@ Point = tuple[float | str, ...]
 def parse_ranges(model: type[Model], assignments: Sequence[str]) -> dict[str, Sequence[float | str]]:
     """Return the ranges among the assignments. Raise ``UsageError`` for a wrong one, or for too many cells."""
     choices = _parse_choices(model, assignments)
-    ranges = {**choices, **_parse_numbers(model, assignments, prod(map(len, choices.values())))}
+    numbers = _parse_numbers(model, assignments, prod(map(len, choices.values())))
+    ranges: dict[str, Sequence[float | str]] = {**choices, **numbers}
     names = (assignment.partition("=")[0] for assignment in assignments)
     return {name: ranges[name] for name in names if name in ranges}
 
