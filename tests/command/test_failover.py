@@ -8,6 +8,7 @@ from pathlib import Path
 import pytest
 
 from conclave.command.main import main
+from conclave.explaining.failover import planning
 from tests.explaining.failover import standby
 
 STANDBY = f"{standby.__file__}:Standby"
@@ -55,8 +56,10 @@ def test_a_parameter_between_two_models_belongs_to_the_first(capsys):
 
 def test_a_row_that_fails_costs_no_other_and_the_page_has_the_curves(capsys, tmp_path):
     page = tmp_path / "failover.html"
-    text = output(f"{STANDBY} silence=90..390:150 --runs 300 --report {page}", capsys, status=1)
-    assert "silence=90: the cluster does not settle" in text
+    text = output(
+        f"{STANDBY} crashes=0 restarts=1 {STANDBY} silence=240..390:150 --runs 300 --report {page}", capsys, 1
+    )
+    assert "restarts=1 silence=240: restarts cannot strike" in text
     assert [float(figures(text, f"silence={k}")[0][0]) for k in (240, 390)] == pytest.approx([190, 340], abs=6)
     assert Path(page).read_text().count("<title>silence=390</title>") == 4
 
@@ -65,6 +68,42 @@ def test_runs_that_never_recover_fail(capsys):
     text = output("raft-timed n=3 crashes=2 --runs 50", capsys, status=1)
     assert figures(text, "never recovered") == [["50 of 50 runs"]] and "can_elect is false" in text
     assert figures(text, "until all follow")[0][:2] == ["∞", "∞"]
+
+
+def test_a_setting_with_two_leaders_is_marked_and_fails(capsys):
+    text = output(f"{standby.__file__}:Yielding silence=500 {standby.__file__}:Yielding losses=3 --runs 50", capsys, 1)
+    assert [line[-1] for line in figures(text, "silence=500")][::3] == ["–", "0 of 50 runs"]
+    assert [line[-1] for line in figures(text, "defaults")][::3] == ["had two leaders", "50 of 50 runs"]
+    assert "--property uniqueness" in text
+
+
+@pytest.mark.parametrize(
+    ("line", "key", "answer"),
+    [
+        (f"{standby.__file__}:Yielding losses=3 latency=7", "two_leaders", "uniqueness: still violated"),
+        (f"{standby.__file__}:Jamming", "never_had_leader", "recovery: still violated"),
+        (f"{standby.__file__}:Asleep", "never_recovered", "recovery: still violated"),
+        ("client-go n=2 party_cuts=1 demotion=20s", "two_leaders", "uniqueness: still violated"),
+    ],
+)
+def test_a_run_that_has_failed_is_saved_and_replayed(line, key, answer, capsys, tmp_path):
+    file = tmp_path / "run.json"
+    assert json.loads(output(f"{line} --runs 20 --json --save {file}", capsys, status=1))[key] > 0
+    assert main(["replay", str(file)]) == 1
+    assert answer in capsys.readouterr().out
+
+
+def test_nothing_is_saved_if_all_runs_recover(capsys, tmp_path):
+    assert main(["failover", STANDBY, "--runs", "20", "--save", str(tmp_path / "run.json")]) == 0
+    assert "no run has failed" in capsys.readouterr().err and not [*tmp_path.iterdir()]
+
+
+def test_rows_are_not_bound_after_the_time_limit(capsys, monkeypatch):
+    bound = []
+    plan = planning.plan_experiment
+    monkeypatch.setattr(planning, "plan_experiment", lambda *arguments: bound.append(1) or plan(*arguments))
+    rows = json.loads(output(f"{STANDBY} silence=200..400 --seconds 0.001 --json", capsys, status=1))
+    assert len(bound) == 2 and len(rows) == 201 and all("out of time" in row["reason"] for row in rows)
 
 
 def test_a_fault_that_cannot_strike_is_named(capsys):

@@ -319,19 +319,23 @@ def measure_failover(
     seed: the same seed gives the same result.
     parameters: those of the model. Its faults, such as ``partitions=1``, strike in place of the leader's crash.
         Unless it has one of that name, ``cold=True`` is ``--cold``, ``least_latency=30`` is ``--least-latency 30``,
-        and ``faults=["outage"]`` is ``--fault outage``.
+        ``faults=["outage"]`` is ``--fault outage``, and ``save="run.json"`` is ``--save run.json``.
 
     The result has ``without_leader``, ``until_all_follow`` and ``messages``, each with ``mean``, ``median``, ``p99``,
-    ``p999`` and all ``values``. It also has ``runs``, ``never_recovered`` and ``messages_per_second``.
-    Raise ``UsageError`` also if no run gets as far as a failover.
+    ``p999`` and all ``values``. It also has ``messages_per_second`` and ``runs``, and counts these in ``recovered``,
+    ``never_recovered``, ``never_had_leader`` and ``two_leaders``. ``passed`` is true if the command would exit with 0.
+    Raise ``UsageError`` also if no fault can strike, or if the leaders take turns by design.
 
     Example::
 
         times = measure_failover("raft-timed", n=3, latency=20, runs=1000)
         assert 150 < times.without_leader.median < 300
     """
+    from pathlib import Path
+
     from conclave.base.deadline import Deadline, GaveUp, Interrupted
     from conclave.base.errors import UsageError
+    from conclave.base.outputs import FileKind, check_output, write_output
     from conclave.explaining.failover.planning import plan_experiment
     from conclave.explaining.failover.sampling import sample_failovers
     from conclave.language.diagnostics.warnings import emit_warnings
@@ -349,6 +353,9 @@ def measure_failover(
     is_cold = bool(_take_setting(cls, parameters, "cold", False))
     least_latency = _take_setting(cls, parameters, "least_latency", 0)
     faults = _take_setting(cls, parameters, "faults", ())
+    file = _take_setting(cls, parameters, "save", None)
+    if file is not None:
+        check_output(Path(file), FileKind.SAVED_RUN, "save")
     steps = (faults,) if isinstance(faults, str) else tuple(faults)
     experiment = plan_experiment(cls, parameters_from_keywords(cls, parameters), steps, is_cold, least_latency)
 
@@ -357,6 +364,11 @@ def measure_failover(
     request = Request(experiment.model, name, (), max_bytes, Deadline(seconds), threads)
     try:
         times = sample_failovers(request, experiment, runs, seed)
+        if file is not None:
+            from conclave.explaining.failover.saving import failed_run
+
+            if found := failed_run(replace(request, deadline=Deadline(seconds)), times):
+                write_output(Path(file), found.saved.text(Path(file).parent), FileKind.SAVED_RUN)
     except Interrupted:
         raise KeyboardInterrupt from None
     except GaveUp as problem:

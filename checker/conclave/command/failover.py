@@ -1,16 +1,19 @@
 """``conclave failover MODEL... [name=value ...]``: how long a failover usually takes, by random runs.
 
 Each model and each point of the ranges is a row of one table. A row that fails costs no other one.
-The exit status is 0 only if each row has all its runs, and each run has recovered.
+The exit status is 0 only if each row has all its runs, a fault has struck in each, and none contradicts a claim.
 """
 
 import argparse
 import json
+import shlex
+import sys
 from collections.abc import Iterator, Sequence
+from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from conclave.base.deadline import Cause, Deadline, GaveUp
+from conclave.base.deadline import Cause, Deadline, GaveUp, OutOfTime
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.outputs import FileKind
 from conclave.command.common import EXIT_FAILED, EXIT_OK, Subcommands, add_model, parse_seconds
@@ -18,6 +21,11 @@ from conclave.command.write_reports import announce_report, check_targets, flush
 
 if TYPE_CHECKING:
     from conclave.command.reports.failover_tables import Row
+    from conclave.semantics.requests.request import Request
+
+_OUT_OF_TIME = "out of time; give more with --seconds"
+_LEAST_SECONDS = 5
+"""A row may take so much of the time that is left to get its first runs, even if its share is less."""
 
 
 def add_to(commands: Subcommands) -> None:
@@ -49,15 +57,30 @@ def add_to(commands: Subcommands) -> None:
     command.add_argument("--threads", type=int, metavar="K", help="threads for the runs (default: all cores)")
     command.add_argument("--json", action="store_true", help="print the result as JSON")
     command.add_argument("--report", metavar="FILE.html", help="write a page with the curves")
+    command.add_argument("--save", metavar="FILE.json", help="save a run that has failed, for conclave replay")
     command.set_defaults(action=run)
 
 
 def run(args: argparse.Namespace) -> int:
-    from conclave.command.show_failovers import failovers_text
-
+    whole = Deadline(args.seconds)
     check_targets(args)
     rows = [*_rows(args)]
-    _sample(args, rows)
+    try:
+        _sample(args, rows, whole)
+    except Exception:
+        if any(row.times for row in rows):  # not even a bug in Conclave may cost these rows
+            _show(args, rows)
+        raise
+    _show(args, rows)
+    if args.save:
+        flush_verdicts()
+        _save(args, rows)
+    return EXIT_OK if all(row.times and row.times.passed for row in rows) else EXIT_FAILED
+
+
+def _show(args: argparse.Namespace, rows: Sequence[Row]) -> None:
+    from conclave.command.show_failovers import failovers_text
+
     try:
         if args.json:
             data = [row.as_dict() for row in rows]
@@ -72,12 +95,32 @@ def run(args: argparse.Namespace) -> int:
             flush_verdicts()
             write_file(args.report, failover_report(rows), FileKind.PAGE)
     announce_report(args)
-    is_whole = all(row.times and not row.times.never_recovered and not row.times.ended_by for row in rows)
-    return EXIT_OK if is_whole else EXIT_FAILED
+
+
+def _save(args: argparse.Namespace, rows: Sequence[Row]) -> None:
+    """Save a run of the worst row. That has a time limit of its own, since the runs may have used up theirs."""
+    from conclave.command.reports.failover_tables import worst_row
+    from conclave.explaining.failover.saving import failed_run
+
+    row = worst_row(rows)
+    if row is None or row.times is None or not row.times.failures:
+        print(f"conclave: no run has failed, so there is none to write into {args.save}", file=sys.stderr)
+        return
+    found = failed_run(_request(args, row, Deadline(args.seconds)), row.times)
+    if found is None:
+        problem = f"none of these runs can be replayed with whole ticks, so there is none to write into {args.save}"
+        print(f"conclave: {problem}; conclave run with --save looks for one", file=sys.stderr)
+    elif write_file(args.save, found.saved.text(Path(args.save).parent), FileKind.SAVED_RUN):
+        remark = "" if found.is_counterexample else f", but does not refute {found.saved.property} by itself"
+        command = f"conclave replay {shlex.quote(args.save)}"
+        print(f"saved a run that {found.failure.words}{remark}: {command}", file=sys.stderr)
 
 
 def _rows(args: argparse.Namespace) -> Iterator[Row]:
-    """Bind every configuration, so that a mistake in the last one costs no runs."""
+    """Bind every configuration, so that a mistake in the last one costs no runs.
+
+    That may take longer than a time limit. With one, only the ends of a model's ranges are bound before their turn.
+    """
     from conclave.checking.loading.find_model import find_model
     from conclave.command.reports.failover_tables import Row
     from conclave.explaining.failover.planning import plan_experiment
@@ -91,10 +134,14 @@ def _rows(args: argparse.Namespace) -> Iterator[Row]:
         others = known - model.declared_parameters.keys() | {*map(_name_in, own)}
         assignments = [*own, *(one for one in shared if _name_in(one) not in others)]
         ranges = parse_ranges(model, assignments)
-        for cell in Grid(name, assignments, ranges).cells.values():
+        cells = Grid(name, assignments, ranges).cells.values()
+        for number, cell in enumerate(cells, 1):
             values = parse_parameters(model, cell.assignments)
-            experiment = plan_experiment(model, values, args.fault, args.cold, args.least_latency)
-            yield Row(name, cell.assignments, experiment, has_range=bool(ranges))
+            plan = partial(plan_experiment, model, values, args.fault, args.cold, args.least_latency)
+            row = Row(name, cell.assignments, plan, has_range=bool(ranges))
+            if args.seconds is None or number in (1, len(cells)):
+                row.bind()
+            yield row
 
 
 def _split(words: Sequence[str]) -> list[tuple[str, list[str]]]:
@@ -113,29 +160,43 @@ def _name_in(assignment: str) -> str:
     return assignment.partition("=")[0].strip()
 
 
-def _sample(args: argparse.Namespace, rows: Sequence[Row]) -> None:
-    """Give each row its times or its obstacle. The rows share the time limit evenly."""
-    from conclave.command.progress import load_kernels, progress_display
-    from conclave.explaining.failover.sampling import sample_failovers
+def _request(args: argparse.Namespace, row: Row, deadline: Deadline) -> Request:
     from conclave.semantics.requests.memory_limit import default_memory, parse_memory
     from conclave.semantics.requests.request import Request
 
+    memory = parse_memory(args.memory) if args.memory else default_memory()
+    return Request(row.bind().model, row.name, (), memory, deadline, args.threads)
+
+
+def _sample(args: argparse.Namespace, rows: Sequence[Row], whole: Deadline) -> None:
+    """Give each row its times or its obstacle. The rows share the time limit evenly."""
+    from conclave.command.progress import load_kernels, progress_display
+    from conclave.explaining.failover.sampling import sample_failovers
+
     if args.runs is not None and args.runs < 1:
         raise UsageError(f"--runs takes a number of at least 1, not {args.runs}")
-    memory = parse_memory(args.memory) if args.memory else default_memory()
-    load_kernels(quiet=args.json)
-    whole = Deadline(args.seconds)
+    _request(args, rows[0], whole)  # an option that is invalid is no obstacle of one row
+    with whole.paused():
+        load_kernels(quiet=args.json)
     with progress_display(quiet=args.json) as display:
         for done, row in enumerate(rows):
-            deadline = Deadline(None if whole.remaining is None else whole.remaining / (len(rows) - done))
-            request = Request(
-                row.experiment.model, row.name, (), memory, deadline, args.threads, on_progress=display.watch
-            )
+            if done and whole.is_over:
+                row.obstacle = _OUT_OF_TIME
+                continue
+            share, deadline = _limits(whole.remaining, len(rows) - done)
             try:
-                row.times = sample_failovers(request, row.experiment, args.runs, args.seed)
-            except (GaveUp, ModelMistake) as problem:
+                request = _request(args, row, deadline).with_listener(on_progress=display.watch)
+                row.times = sample_failovers(request, row.bind(), args.runs, args.seed, share)
+            except (GaveUp, ModelMistake, UsageError) as problem:
                 if len(rows) == 1:
                     raise
-                row.obstacle = str(problem)
+                row.obstacle = _OUT_OF_TIME if isinstance(problem, OutOfTime) else str(problem)
             if deadline.is_interrupted or (row.times and row.times.ended_by is Cause.INTERRUPT):
                 return
+
+
+def _limits(seconds: float | None, rows: int) -> tuple[Deadline, Deadline]:
+    """Return the share of the next one among so many rows, and the limit for its first runs."""
+    if seconds is None:
+        return Deadline(), Deadline()
+    return Deadline(seconds / rows), Deadline(max(seconds / rows, min(seconds, _LEAST_SECONDS)))

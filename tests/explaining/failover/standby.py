@@ -98,3 +98,40 @@ class Resigning(Standby):
     def resign(self):
         when(self.leads[0])
         self.leads[0] = False
+
+
+class Jamming(Standby):
+    """Nobody leads at first. If node 1 is the first of the two to stand, nobody ever does."""
+
+    leads = Map(Election.Node, bool)
+    is_open = Var(bool, initial=True)
+    is_jammed = Var(bool)
+
+    @timeout(i=Election.Node, after=(100, 200))
+    def stand(self, i):
+        if self.is_open:
+            self.is_open = False
+            self.is_jammed = i == 1
+            self.leads[0] = i == 0
+
+    def take_over(self, i):
+        self.leads[i] = not self.is_jammed
+
+
+class Asleep(Standby):
+    """The standby keeps looking at random times, but never takes over."""
+
+    @timeout(i=Election.Node, after=(100, 200))
+    def look(self, i):
+        pass
+
+    def take_over(self, i):
+        pass
+
+
+class Yielding(Standby):
+    """Node 0 steps down when it hears node 1."""
+
+    def on_beat(self, i, sender):
+        super().on_beat(i, sender)
+        self.leads[i] = self.leads[i] and sender < i

@@ -7,7 +7,7 @@ import pytest
 
 from conclave import Map, Range, Timer, Var, fault, measure_failover, rule, timeout, when
 from conclave.errors import ModelMistake, UsageError
-from tests.explaining.failover.standby import Counting, Gambler, Resigning, Standby
+from tests.explaining.failover.standby import Counting, Gambler, Jamming, Resigning, Standby, Yielding
 
 
 def distance_from_uniform(values, low, high):
@@ -83,17 +83,46 @@ def test_lost_messages_are_the_next_ones():
 
 
 def test_a_pause_lasts_as_long_as_it_may():
-    class Yielding(Standby):
-        def on_beat(self, i, sender):
-            super().on_beat(i, sender)
-            self.leads[i] = self.leads[i] and sender < i
-
     times = measure_failover(Yielding, pauses=1, longest_stall=2000)
     assert times.without_leader.mean == pytest.approx(280, abs=1)
     assert set(times.until_all_follow.values) == {2000}
 
 
-def test_a_model_with_a_timer_keeps_its_whole_units_without_bias():
+@pytest.mark.parametrize("fault", [{"partitions": 1}, {"broken_links": 2}])
+def test_a_run_goes_on_until_the_network_has_healed(fault):
+    """The outage is longer than all the patience. After it, node 0 steps down within a heartbeat."""
+    times = measure_failover(Yielding, longest_outage=100_000, runs=20, **fault)
+    assert times.never_recovered == 0
+    assert 100_000 <= times.until_all_follow.values[-1] <= 100_100
+
+
+@pytest.mark.parametrize("ticks", [10, 70])
+def test_a_period_that_is_counted_in_a_variable(ticks):
+    class Slow(Standby):
+        sent_ago = Var(Range(ticks))
+        heard_ago = Var(Range(2 * ticks + 1))
+
+        @timeout(i=Standby.Node, after=100)
+        def beat(self, i):
+            when(i == 0)
+            self.sent_ago = (self.sent_ago + 1) % ticks
+            if self.sent_ago == 0:
+                self.net.send(0, 1, None)
+
+        def on_beat(self, i, sender):
+            super().on_beat(i, sender)
+            self.heard_ago = 0
+
+        def take_over(self, i):
+            self.heard_ago += 1
+            self.leads[i] = self.heard_ago == 2 * ticks
+
+    times = measure_failover(Slow, silence=100, runs=2000)
+    assert distance_from_uniform(times.without_leader.values, 100 * ticks, 200 * ticks) < 0.04
+    assert times.messages_per_second == pytest.approx(10 / ticks, rel=0.05)
+
+
+def test_a_model_with_a_timer_takes_its_steps_between_whole_units():
     class Ticking(Standby):
         waited = Timer(Standby.Node, most=9, initial=9)
 
@@ -107,7 +136,7 @@ def test_a_model_with_a_timer_keeps_its_whole_units_without_bias():
             self.leads[1] = True
 
     times = measure_failover(Ticking, period=4, silence=12)
-    assert set(times.without_leader.values) == {5, 6, 7, 8, 9}
+    assert distance_from_uniform(times.without_leader.values, 9 - 4, 9) < 0.02
     assert times.without_leader.mean == pytest.approx(9 - 4 / 2, abs=0.05)
 
 
@@ -152,9 +181,45 @@ def test_a_step_that_takes_no_time_and_never_ends_is_named():
         measure_failover(Busy)
 
 
-def test_a_cluster_that_never_settles_is_refused():
+def test_leaders_that_take_turns_are_refused():
+    class Rotating(Standby):
+        def take_over(self, i):
+            pass
+
+        @timeout(after=100, by=None)
+        def rotate(self):
+            self.leads[1] = self.leads[0]
+            self.leads[0] = not self.leads[1]
+
     with pytest.raises(UsageError, match=r"does not settle.*no leader that all follow lasts"):
-        measure_failover(Standby, silence=90)
+        measure_failover(Rotating)
+
+
+def test_a_run_without_any_leader_is_counted():
+    times = measure_failover(Jamming, runs=400)
+    assert times.never_had_leader == pytest.approx(200, abs=35)
+    assert times.recovered + times.never_had_leader == times.runs == 400
+    assert times.without_leader.mean == inf and not times.passed
+
+
+def test_two_leaders_are_counted_also_before_the_fault():
+    times = measure_failover(Standby, silence=90, runs=20)
+    assert (times.two_leaders, times.never_had_leader, times.recovered) == (20, 20, 0)
+
+
+def test_two_leaders_fail_only_if_uniqueness_is_claimed():
+    """The standby takes over if the two lost heartbeats are followed by a latency that is 30 ms above the last one, L.
+
+    The losses follow that one with the weight (130 - L) / 100, which makes the chance 1.2 / 8.
+    """
+
+    class Modest(Yielding):
+        claims = ("recovery",)
+
+    for model in (Yielding, Modest):
+        times = measure_failover(model, losses=2, latency=60, runs=2000)
+        assert times.two_leaders == pytest.approx(2000 * 1.2 / 8, abs=50)
+        assert times.recovered == 2000 - times.two_leaders and times.passed is (model is Modest)
 
 
 @pytest.mark.parametrize("beats", [5, 40])
@@ -177,11 +242,11 @@ def test_a_fault_that_has_to_wait_counts_from_when_it_strikes(beats):
     assert np.array_equal(times.until_all_follow.values, times.without_leader.values)
 
 
-def test_a_run_in_which_no_fault_strikes_does_not_count():
+def test_a_run_in_which_no_fault_strikes_has_no_times():
     # Each node is as likely to lead, and node 0 has no link to itself.
     times = measure_failover("raft-timed", n=3, cut_links="leader-0", runs=300)
-    assert times.never_recovered == times.runs == pytest.approx(200, abs=30)
-    assert times.as_dict()["without_fault"] == 300 - times.runs
+    assert times.never_recovered == times.without_leader.values.size == pytest.approx(200, abs=30)
+    assert times.as_dict()["without_fault"] == times.runs - times.never_recovered and times.runs == 300
 
 
 @pytest.mark.parametrize("faults", [{"cut_links": "leader-0"}, {"restarts": 1}])

@@ -13,6 +13,7 @@ from conclave.explaining.failover.model_sampler import ModelSampler
 from conclave.explaining.failover.planning import plan_experiment
 from conclave.language.rules import Pace, RuleKind
 from conclave.language.timeouts.waits import ticks_of
+from conclave.language.timers import has_instants
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.requests.request import Request
 from conclave.specs.failover import goal_of_failover, has_working_leader
@@ -82,11 +83,11 @@ def draw_election(rng):
     return ELECTION.format(**numbers, **choices)
 
 
-def sampler_of(cls, values, is_cold=False):
+def sampler_of(cls, values, is_cold=False, is_replayable=False):
     experiment = plan_experiment(cls, values, is_cold=is_cold)
-    sampler = ModelSampler(Request(experiment.model), experiment)
+    sampler = ModelSampler(Request(experiment.model), experiment, is_replayable)
     longest = sampler.longest_duration
-    return sampler, Waits(longest, 2 * longest, 20 * longest)
+    return sampler, Waits(longest, 2 * longest, 20 * longest, longest)
 
 
 def slowest_outage(cls, values, is_cold=False):
@@ -141,11 +142,11 @@ def test_no_run_of_a_shipped_model_exceeds_the_worst_case(name, values):
 def test_the_interpreter_takes_each_run_and_measures_the_same(name, values):
     cls = find_model(name)
     values = {key: cls.declared_parameters[key].parse(str(value)) for key, value in values.items()}
-    sampler, waits = sampler_of(cls, values)
+    sampler, waits = sampler_of(cls, values, is_replayable=has_instants(cls))
     for seed in range(1, 4):
         (measured,) = sampler.measure_all([seed], waits)
         assert measured["ending"] == RECOVERED
-        assert measured_by_interpreter(sampler.last_trace(), measured["strike"]) == tuple(
+        assert measured_by_interpreter(sampler.trace(seed, waits, False), measured["strike"]) == tuple(
             measured[key] for key in ("outage", "recovery", "messages")
         )
 

@@ -76,6 +76,11 @@ def test_a_partition_leaves_the_leader_in_the_minority():
     assert times.never_recovered == 0 and times.without_leader.values[0] > 200 - 100
 
 
+def test_stalls_that_overflow_a_link():
+    times = measure_failover("raft-timed", slow_links=4, longest_stall=2000, runs=100)
+    assert times.recovered == 100 and times.until_all_follow.values[0] >= 2000
+
+
 def test_leaders_that_depose_each_other_never_recover():
     times = measure_failover("raft-timed", latency=5, cut_links="leader-follower", runs=100)
     assert times.never_recovered == 100 and times.without_leader.mean < 10

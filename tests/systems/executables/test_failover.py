@@ -6,7 +6,7 @@ import pytest
 
 from conclave import measure_failover
 from conclave.command.main import main
-from conclave.errors import ModelMistake, UsageError
+from conclave.errors import ModelMistake
 from tests.systems.executables import running
 from tests.systems.executables.running import Lease, Voter
 
@@ -30,7 +30,9 @@ def test_a_lock_is_free_when_its_lease_ends():
 
 def test_the_periods_of_the_nodes_are_not_in_step():
     """Both look at their clocks every 2 s. In step, the standby would lead 14 to 16 s after the crash."""
-    outages = measure_failover(running.Standby, n=2, latency=0, runs=100).without_leader.values
+    times = measure_failover(running.Standby, n=2, latency=0, runs=100)
+    assert times.never_had_leader == times.two_leaders < 15  # after a late start, the standby leads from the first
+    outages = times.without_leader.values[: times.recovered]
     assert 13_000 < min(outages) < 14_000 < 16_000 < max(outages) <= 17_000
 
 
@@ -51,9 +53,18 @@ def test_runs_without_a_majority_never_recover(capsys):
     assert (result["never_recovered"], result["time_unit"]) == (4, "ms")
 
 
-def test_nodes_that_elect_nobody_have_no_failover():
-    with pytest.raises(UsageError, match="does not settle"):
-        measure_failover(running.Stream, runs=1)
+def test_nodes_that_elect_nobody_never_have_a_leader():
+    times = measure_failover(running.Stream, runs=1)
+    assert times.never_had_leader == 1 and not times.passed
+
+
+def test_two_leaders_are_counted_and_saved(capsys, tmp_path):
+    """The standby takes over from a leader that it cannot hear, and that never steps down."""
+    file = tmp_path / "run.json"
+    times = measure_failover(running.Standby, n=2, partitions=1, runs=4, save=file)
+    assert times.two_leaders == 4 and not times.passed
+    assert main(["replay", str(file), f"{running.__file__}:Standby"]) == 1
+    assert "uniqueness: still violated" in capsys.readouterr().out
 
 
 def test_a_node_that_fails_is_an_error():

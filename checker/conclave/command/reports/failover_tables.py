@@ -7,6 +7,7 @@ row. A figure has the digits of its ``Estimate``.
 import shlex
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
+from functools import partial
 from math import isfinite
 
 import numpy as np
@@ -17,6 +18,7 @@ from conclave.base.numerals import format_count, plural
 from conclave.checking.settled_start import refusal_to_settle
 from conclave.explaining.failover.distribution import FIGURES, Distribution, Estimate, Values
 from conclave.explaining.failover.experiment import CRASHES, Experiment
+from conclave.explaining.failover.failures import FAILURES, NEVER_RECOVERED, TWO_LEADERS, Failure
 from conclave.explaining.failover.result import FailoverTimes
 from conclave.explaining.failover.sampling import DEFAULT_RUNS
 from conclave.explaining.failover.subject import Failovers
@@ -38,6 +40,7 @@ _QUANTITIES = {
 }
 _TOO_FEW = "–"
 _NEVER = "∞"
+_MOST_LABELS = 4
 
 Table = list[list[str]]
 """Its lines. One with a single cell is the heading of those below it."""
@@ -49,15 +52,33 @@ class Row:
 
     name: str
     assignments: Sequence[str]
-    experiment: Experiment
+    plan: Callable[[], Experiment]
     has_range: bool = False
+    experiment: Experiment | None = None
     times: FailoverTimes | None = None
     obstacle: str = "interrupted"
 
+    def bind(self) -> Experiment:
+        """Return the ``experiment``. Raise ``UsageError`` if the configuration is invalid."""
+        self.experiment = self.experiment or self.plan()
+        return self.experiment
+
     def as_dict(self) -> dict[str, object]:
-        if self.times is None:
-            return {"model": self.name, "parameters": shown_parameters(self.experiment.model), "reason": self.obstacle}
-        return self.times.as_dict()
+        if self.times is not None:
+            return self.times.as_dict()
+        given = dict(assignment.split("=", 1) for assignment in self.assignments)
+        parameters = given if self.experiment is None else shown_parameters(self.experiment.model)
+        return {"model": self.name, "parameters": parameters, "reason": self.obstacle}
+
+
+def worst_row(rows: Sequence[Row]) -> Row | None:
+    """Return the first of those with the most runs that have the worst failure; None if no row has times."""
+
+    def rank(row: Row) -> tuple[int, ...]:
+        assert row.times is not None
+        return bool(row.times.violated), *map(row.times.count, FAILURES)
+
+    return max((row for row in rows if row.times), key=rank, default=None)
 
 
 def warnings_in(rows: Sequence[Row]) -> list[ModelWarning]:
@@ -66,7 +87,7 @@ def warnings_in(rows: Sequence[Row]) -> list[ModelWarning]:
 
 def headline(rows: Sequence[Row]) -> str:
     """Return what all rows have in common."""
-    events = {_event(row.experiment) for row in rows}
+    events = {_event(row.experiment) for row in rows if row.experiment}
     counts = {row.times.runs for row in rows if row.times}
     runs = (
         f"in {plural(min(counts), 'random run')}{' each' * (len(rows) > 1)}" if len(counts) == 1 else "in random runs"
@@ -92,12 +113,12 @@ def _shared_words(rows: Sequence[Row]) -> list[str]:
 
 def measured(rows: Sequence[Row]) -> list[tuple[str, FailoverTimes]]:
     """Return the rows that have times, each with what tells it from the others."""
-    return [(_label(row, rows), row.times) for row in rows if row.times]
-
-
-def _label(row: Row, rows: Sequence[Row]) -> str:
     shared = _shared_words(rows)
-    return " ".join(word for word in (row.name, *row.assignments) if word not in shared) or row.name
+    return [(_label(row, shared), row.times) for row in rows if row.times]
+
+
+def _label(row: Row, shared: Sequence[str]) -> str:
+    return " ".join(word for word in (row.name, *row.assignments) if word not in shared) or "defaults"
 
 
 def tables(rows: Sequence[Row]) -> list[Table]:
@@ -106,18 +127,25 @@ def tables(rows: Sequence[Row]) -> list[Table]:
     if not labeled_times:
         return []
     has_one_unit = len({times.unit for _, times in labeled_times}) == 1
-    figures = [["", *HEADINGS]]
+    has_marks = len(rows) > 1 and any(times.two_leaders for _, times in labeled_times)
+    figures = [["", *HEADINGS, *[""] * has_marks]]
     for name, quantity in _QUANTITIES.items():
         heading = quantity + _unit(labeled_times[0][1], name) * has_one_unit
         lines = [
             [f"  {label}{_unit(times, name) * (not has_one_unit)}", *_figures(getattr(times, name))]
+            + [TWO_LEADERS.words if times.two_leaders else ""] * has_marks
             for label, times in labeled_times
             if getattr(times, name) is not None
         ]
         if lines:
             figures += [[heading], *lines] if len(rows) > 1 else [[heading, *lines[0][1:]]]
 
-    facts: dict[str, Callable[[FailoverTimes], str]] = {"never recovered": _never_recovered}
+    seen = {NEVER_RECOVERED, *(failure for _, times in labeled_times for failure in times.failures)}
+    facts: dict[str, Callable[[FailoverTimes], str]] = {
+        failure.words: partial(_failed, failure) for failure in reversed(FAILURES) if failure in seen
+    }
+    if any(times.without_fault for _, times in labeled_times):
+        facts["had no fault"] = lambda times: _share(times.without_fault, times)
     if any(times.message_rate for _, times in labeled_times):
         facts = {"messages at rest": _rate, **facts}
     if len(rows) == 1:
@@ -148,8 +176,12 @@ def _rate(times: FailoverTimes) -> str:
     return _TOO_FEW if times.message_rate is None else f"{times.message_rate} a unit of time"
 
 
-def _never_recovered(times: FailoverTimes) -> str:
-    return f"{format_count(times.never_recovered)} of {plural(times.runs, 'run')}"
+def _failed(failure: Failure, times: FailoverTimes) -> str:
+    return _share(times.count(failure), times)
+
+
+def _share(count: int, times: FailoverTimes) -> str:
+    return f"{format_count(count)} of {plural(times.runs, 'run')}"
 
 
 def finite_values(distribution: Distribution) -> Values:
@@ -158,21 +190,38 @@ def finite_values(distribution: Distribution) -> Values:
 
 def remarks(rows: Sequence[Row]) -> dict[str, list[str]]:
     """Return the lines below the tables, by their label."""
-    unknown = [f"{_label(row, rows)}: {row.obstacle}" for row in rows if row.times is None]
     notes = _grouped(rows, _notes)
     figures = [cell for table in tables(rows)[:1] for line in table for cell in line]
     if _TOO_FEW in figures:
         notes.append(f"{_TOO_FEW}: the runs are too few for this figure; give more with --runs")
-    if ranked := [row for row in rows if row.times]:
-        worst = max(ranked, key=lambda row: row.times.never_recovered if row.times else 0)
-        purpose = "to look for worse ones" if Traits.of(worst.experiment.model).has_live_runs else "for the worst case"
-        notes.append(f"random runs are no proof; {purpose}: {_command_for_worst_case(worst)}")
+    if (worst := worst_row(rows)) and worst.times:
+        purpose = "to look for worse ones" if Traits.of(worst.bind().model).has_live_runs else "for the worst case"
+        notes.append(f"random runs are no proof; {purpose}: {_command_for_worst_case(worst, worst.times)}")
     return {
-        "unknown": unknown,
+        "violated": _grouped(rows, _violations),
+        "unknown": [*_obstacles(rows)],
         "counted": _grouped(rows, _definitions),
         "assumed": _grouped(rows, _assumptions),
         "note": notes,
     }
+
+
+def _obstacles(rows: Sequence[Row]) -> Iterator[str]:
+    shared = _shared_words(rows)
+    groups: dict[str, list[str]] = {}
+    for row in rows:
+        if row.times is None:
+            groups.setdefault(row.obstacle, []).append(_label(row, shared))
+    for obstacle, labels in groups.items():
+        more = labels[_MOST_LABELS:]
+        others = f" and {plural(len(more), 'further row')}" if more else ""
+        yield f"{'; '.join(labels[:_MOST_LABELS])}{others}: {obstacle}"
+
+
+def _violations(times: FailoverTimes) -> Iterator[str]:
+    """A run that was given up refutes nothing, so only two leaders stand here."""
+    if TWO_LEADERS in times.violated:
+        yield f"uniqueness: some runs {TWO_LEADERS.words}, so their times are not those of a safe failover"
 
 
 def _grouped(rows: Sequence[Row], remarks_on: Callable[[FailoverTimes], Iterator[str]]) -> list[str]:
@@ -189,8 +238,12 @@ def _definitions(times: FailoverTimes) -> Iterator[str]:
     model = times.experiment.model
     if words := describe_working_leader(model):
         yield f"a working leader is one {words}"
+    rest, patience = (times.experiment.with_unit(time) for time in (times.rest, times.patience))
+    if times.never_had_leader:
+        yield f"never had a leader ({_NEVER}): within {patience} of the start, no leader came that all kept following"
+    if times.recovered + sum(map(times.count, FAILURES)) + times.without_fault > times.runs:
+        yield "a run that had two leaders may stand in a second count, too"
     if times.never_recovered:
-        rest, patience = (times.experiment.with_unit(time) for time in (times.rest, times.patience))
         yield f"never recovered ({_NEVER}): within {patience}, no leader came that all then followed for {rest}"
 
 
@@ -208,6 +261,9 @@ def _assumptions(times: FailoverTimes) -> Iterator[str]:
         else:
             yield f"a message takes from {float(least):g} to {times.experiment.with_unit(most)}, uniformly"
     yield from Failovers.of(model).assumptions()
+    if times.uncovered_period:
+        period = experiment.with_unit(times.uncovered_period)
+        yield f"the timers repeat only every {period}, and the faults strike early in that time"
     if times.steps_at_once:
         yield f"taken at once, since they have no duration: {', '.join(times.steps_at_once)}"
     if times.steps_left_out:
@@ -222,18 +278,23 @@ def _notes(times: FailoverTimes) -> Iterator[str]:
         yield f"in {plural(times.unelectable, 'run')}, the faults leave no way to elect a leader (can_elect is false)"
     for name, count in times.missed.items():
         yield f"in {plural(count, 'run')}, {name} could not strike as often as asked"
-    if times.unsettled:
-        yield f"{plural(times.unsettled, 'further run')} had no settled leader before the fault, and do not count"
     if times.without_fault:
-        yield f"in {plural(times.without_fault, 'further run')}, no fault could strike; such runs do not count"
+        yield "a run in which no fault could strike has no times"
+    for failure in times.failures:
+        if failure not in times.violated:
+            yield f"some runs {failure.words}, but the model does not claim {' or '.join(failure.properties)}"
+    if times.violated:
+        yield "--save FILE.json writes a run that has failed, for conclave replay"
     if times.ended_by is not None:
         yield "Ctrl-C has ended the runs" if times.ended_by is Cause.INTERRUPT else "--seconds has ended the runs"
     elif times.is_shortened:
         yield f"the runs are long, so they are fewer; --runs {DEFAULT_RUNS} takes all"
 
 
-def _command_for_worst_case(row: Row) -> str:
-    added = (f"{name}={value}" for name, value in row.experiment.added.items())
-    is_settled = not row.experiment.is_cold and not refusal_to_settle(Request(row.experiment.model), AUTO)
-    options = ["--settled"] * is_settled + ["--property", "recovery"]
+def _command_for_worst_case(row: Row, times: FailoverTimes) -> str:
+    experiment = times.experiment
+    added = (f"{name}={value}" for name, value in experiment.added.items())
+    may_settle = not (experiment.is_cold or times.never_had_leader or times.two_leaders)
+    is_settled = may_settle and not refusal_to_settle(Request(experiment.model), AUTO)
+    options = ["--settled"] * is_settled + ["--property", "uniqueness" if times.two_leaders else "recovery"]
     return shlex.join(["conclave", "run", row.name, *row.assignments, *added, *options])

@@ -4,7 +4,7 @@ The tables say when each move is taken. A fault is taken only as a strike, and t
 A step of the algorithm that has no duration is taken at once if it is fair, and otherwise only if time cannot pass.
 """
 
-from collections.abc import Collection, Sequence
+from collections.abc import Callable, Collection, Iterator, Sequence
 from copy import copy
 from fractions import Fraction
 from functools import reduce
@@ -14,12 +14,15 @@ from typing import Any, NamedTuple, Self
 
 import numpy as np
 
+from conclave.engines.liveness.graph.csr import Int64Array
 from conclave.engines.liveness.resolve import resolve_atoms
 from conclave.engines.search.memory.allocation import reserve
 from conclave.engines.zones import kernels_failovers as paces
 from conclave.engines.zones import kernels_runs as roles
 from conclave.engines.zones.automaton import Automaton, Kind, Move
 from conclave.engines.zones.kernels_failovers import STOPPED, FailoverRun, Measurement
+from conclave.engines.zones.kernels_locations import Edge
+from conclave.engines.zones.kernels_matrix import Location
 from conclave.engines.zones.kernels_runs import TimedRun
 from conclave.engines.zones.runs import Start, TimedWalker
 from conclave.engines.zones.schedule import Schedule
@@ -33,10 +36,10 @@ from conclave.language.party import PartyType
 from conclave.language.timeouts.expansion import active_repairs
 from conclave.semantics.native.assembly import ModuleBuilder
 from conclave.semantics.native.jit import JitModule
-from conclave.semantics.transitions.expr import Expr
+from conclave.semantics.transitions.expr import Expr, Sort
 from conclave.semantics.transitions.state_formulas import StateFormulas
 from conclave.semantics.transitions.system import TransitionSystem
-from conclave.specs.election import CAN_ELECT
+from conclave.specs.election import CAN_ELECT, uniqueness
 from conclave.specs.failover import goal_of_failover, has_working_leader
 
 MEASUREMENT = np.dtype([(name, np.int64) for name in Measurement.fields])
@@ -59,15 +62,30 @@ class Strike(NamedTuple):
 
 
 class Waits(NamedTuple):
-    """How long a run waits, in ticks; see ``FailoverRun``."""
+    """How long a run waits, in parts of a tick; see ``FailoverRun``."""
 
     scale: int
     rest: int
     patience: int
+    period: int
+
+
+class Cycles(NamedTuple):
+    """What has happened in a stretch of a run.
+
+    timers: for each timer, the times at which it has expired.
+    values: for each value of each variable, the times at which the variable has got it.
+    """
+
+    timers: list[Int64Array]
+    values: list[Int64Array]
 
 
 class FailoverWalker(TimedWalker):
-    """Compiles the control copy of an election, and measures its runs. Without ``is_cold``, a leader settles first."""
+    """Compiles the control copy of an election, and measures its runs. Without ``is_cold``, a leader settles first.
+
+    All times count ``parts`` of a tick. Only with 1 is each run one that the interpreter can take.
+    """
 
     _run: FailoverRun
 
@@ -77,11 +95,13 @@ class FailoverWalker(TimedWalker):
         strikes: Sequence[Strike],
         is_cold: bool,
         least_latency: int,
+        parts: int,
         memory: int,
+        on_pause: Callable[[], None],
     ) -> None:
         _observations(control)  # they decide which phases a timer has
         automaton = Automaton(control)
-        super().__init__(automaton, memory, MAX_STEPS, Random(0), on_pause=lambda: None)
+        super().__init__(automaton, memory, MAX_STEPS, Random(0), on_pause)
         module = ModuleBuilder()
         sent = (move.instance.sends for move in automaton.moves)
         values = [*_observations(automaton.control), *sent]
@@ -91,7 +111,9 @@ class FailoverWalker(TimedWalker):
         kinds = {rule: kind for kind, strike in enumerate(strikes) for rule in strike.rules}
         moves = [*zip(automaton.moves, self._arrays["role"].tolist(), strict=True)]
         repairs = _repairs(control.model)
+        fault_slots = _fault_slots(automaton)
         tables = {
+            "fault_slots": np.array([*fault_slots, 0]),
             "pace": np.array([_pace(move, role, kinds, repairs) for move, role in moves]),
             "place": np.array([move.block.place for move, _ in moves]),
             "weight": np.array([max(round(_WEIGHT * _chance(move)), 1) for move, _ in moves]),
@@ -112,6 +134,8 @@ class FailoverWalker(TimedWalker):
             has_suspends=bool(automaton.timing.suspend_lengths),
             observe=self._code.address("observe"),
             is_cold=is_cold,
+            parts=parts,
+            fault_slot_count=len(fault_slots),
             **tables,
         )
         self._arrays |= tables
@@ -164,8 +188,39 @@ class FailoverWalker(TimedWalker):
                 return [*results[: k + 1]]
         return [*results]
 
-    def last_schedule(self) -> Schedule:
-        return self.schedule(self._last_run(0, self._start))
+    def last_schedule(self, events: int | None = None) -> Schedule:
+        """Return the last run, or its first events. Requires whole ticks."""
+        run = self._last_run(0, self._start)
+        return self.schedule(run._replace(script=run.script[:events]))
+
+    def last_cycles(self, begin: int, end: int) -> Cycles:
+        """Return what the last run has done between two times."""
+        times = np.cumsum(self._arrays["delays"][: self._run.length])
+        is_within = (begin <= times) & (times < end)
+        times = times[is_within]
+        labels = self.labels[is_within]
+        is_expiry = self._arrays["role"][labels] == roles.EXPIRY
+        timers = _grouped(times[is_expiry], self._arrays["slot"][labels[is_expiry]])
+
+        values: list[Int64Array] = []
+        for column in self._variables_after(self.edges[is_within]):
+            changes = np.flatnonzero(np.diff(column)) + 1
+            values += _grouped(times[changes], column[changes])
+        return Cycles(timers, values)
+
+    def _variables_after(self, edges: Int64Array) -> Iterator[Int64Array]:
+        """Yield the values of each scalar of the model's own. A ``Counter`` is left out, since it never returns."""
+        space = self.space
+        model = space.system.model
+        hidden = {*space.automaton.timing.variables, *(variable.name for variable in model.counting)}
+        own = model.variables.keys() - hidden
+        addresses, order = np.unique(
+            space.column(Location.state, space.column(Edge.target, edges)), return_inverse=True
+        )
+        states = [space.native.layout.unpack(space.array(one, space.native.words, np.uint64)) for one in addresses]
+        for cell in space.system.cells:
+            if cell.variable in own and cell.kind is not Sort.FIFO:
+                yield np.array([state[cell.number] for state in states], np.int64)[order]
 
     def _prepare(self) -> None:
         locations = self.space.fields.count
@@ -174,8 +229,21 @@ class FailoverWalker(TimedWalker):
             self._arrays["observations"][:locations] = 0
 
 
+def _grouped(times: Int64Array, keys: Int64Array) -> list[Int64Array]:
+    return [times[keys == key] for key in set(keys.tolist())]
+
+
+def _fault_slots(automaton: Automaton) -> list[int]:
+    """Return the numbers of the slots whose clocks tell for how long a fault has lasted."""
+    clocks = automaton.clocks
+    repairs = _repairs(automaton.system.model)
+    lasting = {slot for timer, slot in clocks.timers.items() if timer.timeout.rule.method in repairs}
+    lasting.update(clocks.stalls.values())
+    return [number for number, slot in enumerate(clocks.slots) if slot in lasting]
+
+
 def _observations(system: TransitionSystem) -> list[Expr]:
-    """Return the bits of the leaders that are followed, whether a leader works, and whether one can be elected."""
+    """Return the first ``OBSERVATIONS`` of the kernel."""
     model: Any = system.model
     terms = system.terms
     formulas = StateFormulas(system, terms)
@@ -185,7 +253,8 @@ def _observations(system: TransitionSystem) -> list[Expr]:
 
     followed = (value(atom(goal_of_failover(model), arguments=(node,))) for node in model.Node)
     bits = (terms.ite(is_followed, terms.int(1 << node), terms.int(0)) for node, is_followed in enumerate(followed))
-    return [reduce(terms.add, bits), value(atom(has_working_leader)), value(CAN_ELECT)]
+    conditions = atom(has_working_leader), CAN_ELECT, atom(uniqueness)
+    return [reduce(terms.add, bits), *map(value, conditions)]
 
 
 def _pace(move: Move, role: int, chosen: Collection[str], repairs: Collection[str]) -> int:

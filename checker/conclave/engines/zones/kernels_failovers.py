@@ -2,7 +2,9 @@
 
 A run waits for a settled leader, lets the chosen faults *strike*, and goes on until a leader has settled again.
 A *calm* is a stretch of the run in which all follow the same working leader, or one on each side of a cut.
-It is settled once it has lasted.
+It is settled once it has lasted, and each fault that has a deadline has healed.
+
+Times count *parts* of the automaton's tick, so that a model whose tick is fixed can take its steps between two.
 """
 
 from __future__ import annotations
@@ -15,10 +17,10 @@ from conclave.engines.zones.kernels_runs import (
     STALL,
     TO_HORIZON,
     TimedRun,
-    allowed_delay,
+    allowed_delay_in_parts,
     begin_run,
     draw_below,
-    longest_delay,
+    longest_delay_in_parts,
     take_move,
 )
 from conclave.semantics.native.kernels.fields import Struct
@@ -45,15 +47,19 @@ WITHOUT_FAULT = 4
 LEADERS = 0
 HAS_WORKING_LEADER = 1
 CAN_ELECT = 2
-OBSERVATIONS = 3
+IS_UNIQUE = 3
+OBSERVATIONS = 4
 
+_ENDLESS = NEVER >> 2
+_WIDEST_DRAW = 1 << 32
+_FINE_BITS = 20
 _LATENESS_BITS = 30
 _PLACE_BITS = 12
 _USUAL_PLACE = (1 << _PLACE_BITS) - 2
 
 
 class Measurement(Struct):
-    """What one run has shown. Times are in ticks, and count from the first strike, or from a cold start."""
+    """What one run has shown. Times count from the first strike, or from a cold start."""
 
     ending: int
     events: int
@@ -68,6 +74,8 @@ class Measurement(Struct):
     can_elect: int  # at the end
     missed_strikes: int  # the bits of the faults that have some budget left
     strike: int  # its time in the run
+    has_two_leaders: int  # at any moment, also before the strike
+    events_until_two_leaders: int
 
 
 class FailoverRun(TimedRun):
@@ -85,6 +93,9 @@ class FailoverRun(TimedRun):
     stall_kind: int  # -1 if no link is to stall
     least_latency: int
     has_suspends: int
+    parts: int  # of a tick
+    fault_slots: Longs  # those whose deadline ends a fault
+    fault_slot_count: int
 
     observe: int  # the address of a function
     observed: Longs
@@ -92,6 +103,7 @@ class FailoverRun(TimedRun):
 
     is_cold: int
     scale: int  # the longest time for which a node waits
+    period: int  # a multiple of the period of a settled cluster, and at least ``scale``
     rest: int  # after the strike, a calm has settled once it has lasted so long
     patience: int  # a calm that begins later is not awaited
     is_early: int  # whether the strike comes before the other steps of its instant
@@ -105,7 +117,8 @@ class FailoverRun(TimedRun):
     old_leaders: int
     calm_start: int
     sent_before_calm: int
-    last_strike: int
+    healed: int  # the time of the last strike, or the latest deadline of a fault
+    grace: int  # what the faults that heal add to the patience
     outage_start: int  # -1 while a leader works
 
 
@@ -129,6 +142,10 @@ def note_leader(run: FailoverRun) -> None:
     """Begin and end calms and outages, as the present location demands."""
     seen = observations_of(run)
     result = run.result
+    if seen[IS_UNIQUE] == 0 and result.has_two_leaders == 0:
+        result.has_two_leaders = 1
+        result.events_until_two_leaders = run.length
+
     if seen[LEADERS] != run.leaders:
         if run.leaders != 0:
             result.broken_calm = max(result.broken_calm, run.now - run.calm_start)
@@ -146,12 +163,45 @@ def note_leader(run: FailoverRun) -> None:
         run.outage_start = run.now
 
 
+@kernel
+def note_strike(run: FailoverRun) -> None:
+    """Find the time by which the faults have healed, as far as they ever do."""
+    location = run.location
+    run.healed = max(run.healed, run.now)
+    for k in range(run.fault_slot_count):
+        slot = run.fault_slots[k]
+        clock = location.first_clock[slot]
+        if clock < location.first_clock[slot + 1] and location.invariant[clock] != UNBOUNDED:
+            later = max(run.now + time_to_deadline(run, clock) - run.healed, 0)
+            run.healed += later
+            run.grace += later
+
+
+@inline
+def time_to_deadline(run: FailoverRun, clock: int) -> int:
+    return run.parts * run.location.invariant[clock] - run.valuation[clock]
+
+
+@inline
+def time_to_next_deadline(run: FailoverRun) -> int:
+    return longest_delay_in_parts(run, run.parts, _ENDLESS)
+
+
+@kernel
+def draw_duration(run: FailoverRun, limit: int) -> int:
+    """Return a uniform time below a limit, which may be too large for a single draw."""
+    if limit <= _WIDEST_DRAW:
+        return draw_below(run, limit)
+    coarse = draw_below(run, limit >> _FINE_BITS)
+    return (coarse << _FINE_BITS) + draw_below(run, 1 << _FINE_BITS)
+
+
 @inline
 def drawn_delay(run: FailoverRun, clock: int, shortest: int) -> int:
     """Return the delay until a clock has the age that it has drawn, from ``shortest`` to its deadline."""
     if run.lateness[clock] < 0:
         run.lateness[clock] = draw_below(run, 1 << _LATENESS_BITS)
-    ages = run.location.invariant[clock] - shortest + 1
+    ages = run.parts * run.location.invariant[clock] - shortest + 1
     return max(shortest + (ages * run.lateness[clock] >> _LATENESS_BITS) - run.valuation[clock], 0)
 
 
@@ -175,13 +225,14 @@ def usual_delay(run: FailoverRun, label: int) -> int:
     if clock >= location.first_clock[slot + 1]:
         return 0
     if pace == AT_DEADLINE:
-        return location.invariant[clock] - run.valuation[clock]
+        return time_to_deadline(run, clock)
     if pace == IN_TRANSIT:
         return drawn_delay(run, clock, run.least_latency)
     if run.has_suspends == 0:
-        return drawn_delay(run, clock, location.l_bound[clock])
+        return drawn_delay(run, clock, run.parts * location.l_bound[clock])
     space = run.space  # the L bound of a timer that may yet be postponed is its deadline
-    return drawn_delay(run, clock, description_of(space, location)[space.bounds[3 * space.first_bound[label] + 1]])
+    shortest = description_of(space, location)[space.bounds[3 * space.first_bound[label] + 1]]
+    return drawn_delay(run, clock, run.parts * shortest)
 
 
 @inline
@@ -201,7 +252,7 @@ def place_in_instant(run: FailoverRun, label: int) -> int:
 def usual_move(run: FailoverRun) -> int:
     """Return the index of the next successor, or -1. Write its delay behind the ``delays`` so far."""
     location = run.location
-    longest = longest_delay(run)
+    longest = time_to_next_deadline(run)
     soonest = longest
     for successor in range(location.fanout):
         run.wishes[successor] = usual_delay(run, location.labels[successor])
@@ -222,10 +273,10 @@ def move_within(run: FailoverRun, limit: int, longest: int) -> int:
     for successor in range(location.fanout):
         label = location.labels[successor]
         wish = run.wishes[successor]
-        is_forcible = run.pace[label] < AS_STRIKE and longest != UNBOUNDED
+        is_forcible = run.pace[label] < AS_STRIKE and longest != _ENDLESS
         if (wish > longest and not is_forcible) or min(wish, longest + 1) > min(best >> _PLACE_BITS, limit):
             continue
-        delay = allowed_delay(run, label, wish, longest)
+        delay = allowed_delay_in_parts(run, label, wish, longest, run.parts)
         rank = (delay if delay >= wish else longest + 1) << _PLACE_BITS | place_in_instant(run, label)
         if delay < 0 or rank > best or rank >> _PLACE_BITS > limit:
             continue
@@ -263,7 +314,7 @@ def take_measured_move(run: FailoverRun, successor: int) -> None:
         run.planned[run.plan[label]] = -1
     if run.pace[label] == AS_STRIKE:
         run.left[run.fault[label]] -= int(run.role[label] != STALL)
-        run.last_strike = run.now
+        note_strike(run)
     if run.goes_on != 0:
         note_leader(run)
 
@@ -278,14 +329,14 @@ def wait_until(run: FailoverRun, time: int) -> None:
 
 @kernel
 def await_calm(run: FailoverRun, length: int, deadline: int) -> bool:
-    """Go on until a calm has lasted so long since the last strike. Return whether one that begins in time does."""
+    """Go on until a calm has lasted so long since the faults healed. Return whether one that begins in time does."""
     while run.goes_on != 0:
-        is_calm = run.leaders != 0 and run.calm_start <= deadline
-        end = max(deadline, run.now)
+        is_calm = run.leaders != 0 and run.calm_start <= deadline + run.grace
+        end = max(deadline + run.grace, run.now)
         if is_calm:
-            end = max(run.calm_start, run.last_strike) + length
+            end = max(run.calm_start, run.healed) + length
         successor = usual_move(run)
-        if successor < 0 and longest_delay(run) != UNBOUNDED:
+        if successor < 0 and time_to_next_deadline(run) != _ENDLESS:
             run.goes_on = 0
         elif successor < 0 or run.now + run.delays[run.length] + run.is_early > end:
             wait_until(run, end)
@@ -299,11 +350,11 @@ def await_calm(run: FailoverRun, length: int, deadline: int) -> bool:
 def await_strike(run: FailoverRun) -> bool:
     """Go on to a random moment of a settled calm, and count the messages before it. Return whether there is one.
 
-    The sum of three draws is nearly uniform modulo any period up to their range, though no period is known.
+    The last draw is uniform modulo the ``period``. The sum of three is nearly so for cycles of a random length, too.
     """
     run.is_early = draw_below(run, 2)
     scale = run.scale
-    length = 2 * scale + draw_below(run, scale) + draw_below(run, scale) + draw_below(run, scale)
+    length = 2 * scale + draw_duration(run, scale) + draw_duration(run, scale) + draw_duration(run, run.period)
     while await_calm(run, length - scale, run.patience):
         calm_start = run.calm_start
         sent = run.sent
@@ -336,6 +387,8 @@ def await_fault(run: FailoverRun) -> int:
 def take_failover_run(run: FailoverRun, start: Location, valuation: Longs, result: Measurement) -> int:
     """Take a run, and fill in a ``result`` that has only zeros. Return how it ends."""
     begin_run(run, start, valuation)
+    for clock in range(start.clocks):
+        run.valuation[clock] *= run.parts
     for plan in range(run.plans):
         run.planned[plan] = -1
     for kind in range(run.kinds):
@@ -346,7 +399,8 @@ def take_failover_run(run: FailoverRun, start: Location, valuation: Longs, resul
     run.waited = 0
     run.sent = 0
     run.leaders = 0
-    run.last_strike = 0
+    run.healed = 0
+    run.grace = 0
     run.outage_start = -1
     result.election = -1
     if run.goes_on != 0:
@@ -369,6 +423,7 @@ def measure_recovery(run: FailoverRun) -> None:
         run.left[kind] = run.budgets[kind]
     run.old_leaders = run.leaders
     run.is_early = 0
+    result.strike = run.now
     first = -1
     if run.is_cold == 0:
         first = await_fault(run)

@@ -122,17 +122,29 @@ def draw_lateness(run: TimedRun, role: int) -> int:
 @inline
 def longest_delay(run: TimedRun) -> int:
     """Return the time until the next deadline, or ``UNBOUNDED``."""
+    return longest_delay_in_parts(run, 1, UNBOUNDED)
+
+
+@inline
+def longest_delay_in_parts(run: TimedRun, parts: int, endless: int) -> int:
+    """Like ``longest_delay``, for a valuation that counts so many parts of a tick. Without a deadline, ``endless``."""
     location = run.location
-    longest = 0 if location.is_urgent != 0 else UNBOUNDED
+    longest = 0 if location.is_urgent != 0 else endless
     for clock in range(1, location.clocks):
         if location.invariant[clock] != UNBOUNDED:
-            longest = min(longest, location.invariant[clock] - run.valuation[clock])
+            longest = min(longest, parts * location.invariant[clock] - run.valuation[clock])
     return longest
 
 
 @inline
 def allowed_delay(run: TimedRun, label: int, wish: int, longest: int) -> int:
     """Return the delay up to ``longest`` that is nearest to a wish and satisfies the guard of a move, or -1."""
+    return allowed_delay_in_parts(run, label, wish, longest, 1)
+
+
+@inline
+def allowed_delay_in_parts(run: TimedRun, label: int, wish: int, longest: int, parts: int) -> int:
+    """Like ``allowed_delay``, in parts of a tick. An upper bound ends one part before the next tick."""
     space = run.space
     location = run.location
     if space.needs_time[label] != 0 and location.is_urgent != 0:
@@ -143,9 +155,9 @@ def allowed_delay(run: TimedRun, label: int, wish: int, longest: int) -> int:
         slot = space.bounds[3 * k]
         clock = location.first_clock[slot]
         if clock < location.first_clock[slot + 1]:
-            left = description_of(space, location)[space.bounds[3 * k + 1]] - run.valuation[clock]
+            left = parts * description_of(space, location)[space.bounds[3 * k + 1]] - run.valuation[clock]
             if space.bounds[3 * k + 2] != 0:
-                latest = min(latest, left)
+                latest = min(latest, left + parts - 1)
             else:
                 earliest = max(earliest, left)
             if earliest > latest:

@@ -1,7 +1,7 @@
 """Compiles the copy of a model that the runs of an experiment take, and enlarges it when a run needs more room.
 
 The copy is lifted, since a bound on terms would cut off just the slow failovers. Its tick is so short that no figure
-shows it, unless the model reads a ``Timer`` or a clock, which count whole units.
+shows it. A model that reads a ``Timer`` or a clock keeps its tick, and the runs divide that into as many parts.
 """
 
 from collections.abc import Sequence
@@ -26,13 +26,15 @@ from conclave.checking.sizes.sizing import MAX_CAPACITY, reject_open_iteration
 from conclave.checking.sizes.unrolling import with_room_for_loops
 from conclave.checking.time_method import time_method
 from conclave.engines.search.exploration import compile_for_search
+from conclave.engines.search.restored_runs import FullLink
 from conclave.engines.zones.failovers import MAX_STEPS, FailoverWalker, Waits
 from conclave.engines.zones.following import run_of
-from conclave.engines.zones.kernels_failovers import AT_ONCE, STOPPED
+from conclave.engines.zones.kernels_failovers import AT_ONCE, STOPPED, UNSETTLED
 from conclave.engines.zones.kernels_locations import FULL, TOO_MANY_CLOCKS
 from conclave.engines.zones.kernels_matrix import MAX_CLOCKS
 from conclave.engines.zones.undecided import Undecided
 from conclave.explaining.failover.experiment import Experiment
+from conclave.explaining.failover.periods import Period, has_open_cycle, period_of
 from conclave.explaining.failover.sampler import Sampler
 from conclave.explaining.hints.idle_parameters import idle_in_model, idle_warnings
 from conclave.language.data.counters import with_dead_counters_of
@@ -51,6 +53,11 @@ from conclave.semantics.traces.trace import Trace
 
 _TICKS = 1 << 26
 """The most that a duration gets. A link's latency is added to some, and none may pass ``MAX_TICKS``."""
+_MAX_PARTS = 10_000
+"""Of a tick that is fixed. No bound of a clock may come near the kernel's endless delay."""
+_STRETCHES = (10, 50, 250, 1250)
+"""In longest durations. Half of a calm that is searched for cycles."""
+_TRIES_FOR_TRACE = 200
 _RUNS_PER_THREAD = 16
 _MAX_THREADS = 8
 """Each finds the same locations again, and they take turns in Python between two runs."""
@@ -65,7 +72,7 @@ class ModelSampler(Sampler):
     batch = 200
     default_events = budgets.FAILOVER_EVENTS
 
-    def __init__(self, request: Request, experiment: Experiment) -> None:
+    def __init__(self, request: Request, experiment: Experiment, is_replayable: bool = False) -> None:
         self._request = request.for_properties([NO_MODEL_ERROR.name]).with_listener(
             on_progress=lambda progress: request.report_progress(replace(progress, title=request.title))
         )
@@ -77,10 +84,12 @@ class ModelSampler(Sampler):
             raise UsageError("these runs skip the ticks between two steps, but {}: {}".format(*obstacles[0]))
         reject_open_iteration(experiment.model)
         timing_of(experiment.model).require_ticks()
-        self._bounded = _with_fine_tick(_with_room_in_links(with_room_for_loops(with_room_for_nodes(experiment.model))))
+        roomy = _with_room_in_links(with_room_for_loops(with_room_for_nodes(experiment.model)))
+        self._bounded = roomy if is_replayable or has_phases(roomy) else _with_fine_tick(roomy)
+        self._parts = min(_parts_of_tick(roomy), _MAX_PARTS) if has_phases(roomy) and not is_replayable else 1
         timing = timing_of(self._bounded)
-        self.tick = as_fraction(timing.resolution)
-        self.longest_duration = max([*longest_waits(self._bounded), timing.latency, 1])
+        self.tick = as_fraction(timing.resolution) / self._parts
+        self.longest_duration = self._parts * max([*longest_waits(self._bounded), timing.latency, 1])
         self._compile()
 
     def measure_all(self, seeds: Sequence[int], waits: Waits) -> list[np.void]:
@@ -100,9 +109,45 @@ class ModelSampler(Sampler):
         while (measured := self.walker.measure([seed], waits)[0])["ending"] == STOPPED:
             if not self.walker.has_failed:
                 raise self._obstacle()
-            self._make_room(self.last_trace())
+            if (trace := self._failing_trace(seed, waits)) is None:
+                self._guess_room()
+            else:
+                self._make_room(trace)
             self._compile()
         return measured
+
+    def _failing_trace(self, seed: int, waits: Waits) -> Trace | None:
+        """Return the last run, which has failed, or one with whole ticks that fails, too."""
+        walker = self.walker
+        if self._parts > 1:
+            walker = self._new_walker(parts=1)
+            walker.measure(range(seed, seed + _TRIES_FOR_TRACE), Waits(*(time // self._parts for time in waits)))
+        if walker.has_failed:
+            with suppress(Undecided):  # the automaton lets more links stall in one instant than the interpreter
+                return run_of(walker.space, self._model, walker.last_schedule()).failing_trace()
+        return None
+
+    def period(self, seed: int, waits: Waits) -> Period:
+        period = Period()
+        for stretch in _STRETCHES:
+            half = stretch * waits.scale
+            (measured,) = self.walker.measure([seed], Waits(half, 0, waits.patience, 1))
+            if measured["ending"] in (STOPPED, UNSETTLED):
+                break
+            cycles = self.walker.last_cycles(measured["strike"] - 2 * half, measured["strike"])
+            period = period_of(cycles)
+            if not has_open_cycle(cycles):
+                break
+        return period
+
+    def trace(self, seed: int, waits: Waits, ends_at_two_leaders: bool) -> Trace | None:
+        if self._parts > 1:
+            return None
+        measured = self._measure(seed, waits)
+        events = int(measured["events_until_two_leaders"]) if ends_at_two_leaders else None
+        with suppress(Undecided, FullLink):
+            return run_of(self.walker.space, self._model, self.walker.last_schedule(events)).trace()
+        return None
 
     def own_steps(self, pace: int) -> tuple[str, ...]:
         rules = (move.rule for move in self.walker.moves_with_pace(pace))
@@ -110,12 +155,6 @@ class ModelSampler(Sampler):
         free = (rule for rule in own if rule.timing is not Pace.PROMPT and rule.bound is None)
         is_shown = (rule for rule in free if pace == AT_ONCE or not belongs_to_environment(rule))
         return tuple(dict.fromkeys(rule.name for rule in is_shown))
-
-    def last_trace(self) -> Trace:
-        """Have the model's Python take the last run, up to a step that fails."""
-        has_failed = self.walker.has_failed
-        run = run_of(self.walker.space, self._model, self.walker.last_schedule())
-        return run.failing_trace() if has_failed else run.trace()
 
     def _compile(self) -> None:
         copies = (self._lifted(room) for room in _ROOMS)
@@ -129,11 +168,20 @@ class ModelSampler(Sampler):
         idle = idle_warnings(experiment.model, idle_in_model(experiment.model), experiment.added)
         self.warnings = (*warnings_of(experiment.model, control.model), *idle)
 
-        least_latency = min(round(experiment.least_latency / self.tick), timing_of(model).latency)
+        self._control = control
         self._twins: list[FailoverWalker] = []
+        self.walker = self._new_walker(self._parts)
+
+    def _new_walker(self, parts: int) -> FailoverWalker:
+        experiment = self._experiment
+        timing = timing_of(self._model)
+        least_latency = parts * min(experiment.least_latency / as_fraction(timing.resolution), timing.latency)
         strikes = [*experiment.strikes.values()]
+        poll = self._request.deadline.check_time
         try:
-            self.walker = FailoverWalker(control, strikes, experiment.is_cold, least_latency, self._memory)
+            return FailoverWalker(
+                self._control, strikes, experiment.is_cold, round(least_latency), parts, self._memory, poll
+            )
         except Undecided as problem:
             raise GaveUp(problem.with_remedy()) from None
 
@@ -163,6 +211,20 @@ class ModelSampler(Sampler):
         remedy = "conclave run with the same faults looks for the shortest such run"
         raise ModelMistake(f"a random run has a model error: {fault.problem}", remedy, fault.position)
 
+    def _guess_room(self) -> None:
+        """Enlarge all links, and then the ranges, if no trace tells why a step has failed."""
+        model = self._bounded
+        sizes = open_sizes(model).items()
+        links = {size.name: value for size, value in sizes if size.name in model.networks and value < MAX_CAPACITY}
+        with suppress(SizesTooLarge):
+            if links:
+                self._bounded = resized(model, {name: min(2 * value, MAX_CAPACITY) for name, value in links.items()})
+                return
+        if self._ranges or not (ranges := extensible_ranges(self._model)):
+            problem = "a random run has a model error, or fills a link"
+            raise GaveUp(f"{problem}; conclave run with the same faults looks for the shortest such run")
+        self._ranges = ranges
+
     def _obstacle(self) -> GaveUp:
         walker = self.walker
         if walker.space.fields.obstacle == FULL:
@@ -187,10 +249,11 @@ def _with_room_in_links(model: Model) -> Model:
 
 
 def _with_fine_tick(model: Model) -> Model:
-    if has_phases(model):
-        return model
+    return with_finer_tick(model, exact(as_fraction(timing_of(model).resolution) / _parts_of_tick(model)))
+
+
+def _parts_of_tick(model: Model) -> int:
     timing = timing_of(model)
     limits = (timeout.most for timeout in timing.timeouts.values() if timeout.has_deadline)
     longest = max(*limits, *timing.suspend_lengths, timing.longest_stall, timing.latency, timing.leader_within or 1)
-    parts = 10 ** max(floor(log10(_TICKS / longest)), 0)
-    return with_finer_tick(model, exact(as_fraction(timing.resolution) / parts))
+    return int(10 ** max(floor(log10(_TICKS / longest)), 0))

@@ -4,8 +4,10 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from conclave.base.deadline import Cause
+from conclave.engines.zones.failovers import Waits
 from conclave.explaining.failover.distribution import Distribution, Estimate
 from conclave.explaining.failover.experiment import Experiment
+from conclave.explaining.failover.failures import FAILURES, Failure
 from conclave.language.diagnostics.warnings import ModelWarning
 from conclave.language.parameter_text import shown_parameters
 from conclave.language.units import SECONDS
@@ -15,17 +17,22 @@ from conclave.language.units import SECONDS
 class FailoverTimes:
     """The distribution of a failover in random runs. Times are in the model's ``unit``.
 
+    runs: all that were taken.
     without_leader: the longest time without a working leader in each run.
     until_all_follow: from the fault until all that can hear it follow a leader that then lasts.
     messages: those that are sent in that time; None if the model has no network.
     message_rate: the messages for each unit of time before the fault; None also after a cold start.
-    never_recovered: the runs in which no such leader came within ``patience``.
-    unelectable: those of them in which ``can_elect`` is false at the end.
+    recovered: the runs in which such a leader came, and never two led at once.
+    never_recovered: those in which no such leader came within ``patience`` after the faults had healed.
+    never_had_leader: those in which none had come before the fault was due. Their times are infinite.
+    two_leaders: those that violate ``uniqueness``. Their times count, and they may lack a lasting leader, too.
+    unelectable: the runs that never recovered, and in which ``can_elect`` is false at the end.
     tied: the runs in which random timers expired within a latency of each other.
-    unsettled: further runs, which are left out, since no leader settled before the fault.
-    without_fault: further runs, which are left out, since no fault could strike.
+    without_fault: the runs that have no times, since no fault could strike.
     missed: by the name of a fault, the runs in which it struck less often than it was asked to.
     rest: the time for which a leader has to last.
+    uncovered_period: the joint period of the timers, if it is too long for the runs to cover it.
+    waits, failed_seeds: these repeat the first run with each failure.
     steps_at_once, steps_left_out: the steps of the algorithm that have no duration, and faults that do not strike.
     is_shortened: whether the runs are fewer than asked for, since they are long or have been ``ended_by`` a limit.
     """
@@ -36,16 +43,21 @@ class FailoverTimes:
     without_leader: Distribution
     until_all_follow: Distribution
     messages: Distribution | None
+    recovered: int
     never_recovered: int
+    never_had_leader: int
+    two_leaders: int
     message_rate: Estimate | None = field(repr=False)
     experiment: Experiment = field(repr=False, compare=False)
     unelectable: int = field(repr=False)
     tied: int = field(repr=False)
-    unsettled: int = field(repr=False)
     without_fault: int = field(repr=False)
     missed: dict[str, int] = field(repr=False)
     rest: float = field(repr=False)
     patience: float = field(repr=False)
+    uncovered_period: float | None = field(repr=False)
+    waits: Waits = field(repr=False)
+    failed_seeds: dict[Failure, int] = field(repr=False)
     steps_at_once: tuple[str, ...] = field(repr=False)
     steps_left_out: tuple[str, ...] = field(repr=False)
     warnings: tuple[ModelWarning, ...] = field(repr=False)
@@ -55,6 +67,24 @@ class FailoverTimes:
     @property
     def unit(self) -> str | None:
         return self.experiment.unit
+
+    def count(self, failure: Failure) -> int:
+        return int(getattr(self, failure.key))
+
+    @property
+    def failures(self) -> list[Failure]:
+        """Those that some run has, the worst first."""
+        return [failure for failure in FAILURES if self.count(failure)]
+
+    @property
+    def violated(self) -> list[Failure]:
+        """Those of them that the claims of the model rule out."""
+        return [failure for failure in self.failures if failure.claims_in(self.experiment.model)]
+
+    @property
+    def passed(self) -> bool:
+        """Whether no limit has ended the runs, a fault has struck in each, and none contradicts a claim."""
+        return not (self.violated or self.without_fault or self.ended_by)
 
     @property
     def rate_per_second(self) -> Estimate | None:
@@ -81,10 +111,12 @@ class FailoverTimes:
             "messages": self.messages and self.messages.as_dict(),
             "messages_per_second": self.messages_per_second,
             "messages_per_unit": self.message_rate and self.message_rate.value,
-            "never_recovered": self.never_recovered,
+            "passed": self.passed,
+            "recovered": self.recovered,
+            **{failure.key: self.count(failure) for failure in FAILURES},
             "waited": self.patience,
             "tied": self.tied,
-            "unsettled": self.unsettled,
+            "unsettled": self.never_had_leader,
             "without_fault": self.without_fault,
             "missed": self.missed,
             "warnings": [warning.words for warning in self.warnings],

@@ -7,11 +7,14 @@ from collections.abc import Sequence
 from fractions import Fraction
 from typing import TYPE_CHECKING, ClassVar
 
+from conclave.explaining.failover.periods import Period
+
 if TYPE_CHECKING:
     import numpy as np
 
     from conclave.engines.zones.failovers import Waits
     from conclave.language.diagnostics.warnings import ModelWarning
+    from conclave.semantics.traces.trace import Trace
 
 
 class Sampler(ABC):
@@ -34,6 +37,14 @@ class Sampler(ABC):
 
         Raise ``ModelMistake`` if a step fails, and ``GaveUp`` if a run cannot go on.
         """
+
+    def period(self, seed: int, waits: Waits) -> Period:
+        """Return how the cluster repeats in a run that settles. By default, the nodes start at random moments."""
+        return Period()
+
+    @abstractmethod
+    def trace(self, seed: int, waits: Waits, ends_at_two_leaders: bool) -> Trace | None:
+        """Return the run of a seed; None if the interpreter cannot take it."""
 
     def own_steps(self, pace: int) -> tuple[str, ...]:
         """Return the rules of the algorithm that have no duration, and are taken in this way."""

@@ -32,10 +32,11 @@ class Failovers(SubjectInterface):
 
     def assumptions(self) -> list[str]:
         """Return what the runs assume, besides their latencies and timeouts."""
-        whole = "steps happen at whole units of time, since the model reads a Timer or a clock"
+        whole = "a Timer or a clock shows whole units, so now > t begins one unit later than now >= t"
         return [whole] * has_phases(self.model)
 
-    def sampler(self, request: Request, experiment: Experiment) -> Sampler:
+    def sampler(self, request: Request, experiment: Experiment, is_replayable: bool = False) -> Sampler:
+        """is_replayable: the runs are those of ``conclave run``, with its ticks, and so bias the figures."""
         from conclave.explaining.failover.model_sampler import ModelSampler
 
-        return ModelSampler(request, experiment)
+        return ModelSampler(request, experiment, is_replayable)

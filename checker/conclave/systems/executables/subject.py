@@ -217,10 +217,10 @@ class NodeFailovers(Failovers):
     def assumptions(self) -> list[str]:
         return ["times are whole milliseconds, and the nodes take none for their own work"]
 
-    def sampler(self, request: Request, experiment: Experiment) -> Sampler:
+    def sampler(self, request: Request, experiment: Experiment, is_replayable: bool = False) -> Sampler:
         from conclave.systems.executables.runs.failovers import NodeSampler
 
-        return NodeSampler(request, experiment)
+        return NodeSampler(request, experiment, is_replayable)
 
 
 class NodeNarrator(Narrator):

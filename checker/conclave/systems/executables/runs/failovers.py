@@ -1,7 +1,7 @@
 """The runs of ``conclave failover``, which measure as those of models do (``engines/zones/kernels_failovers.py``).
 
-They check no property and are never replayed. So their nodes may start at different moments, as real ones do: nodes
-whose clocks tick together would split their votes far more often.
+Their nodes start at different moments, as real ones do: nodes whose clocks tick together would split their votes far
+more often. The model has no such start, so a run that is to be replayed does without it.
 """
 
 from __future__ import annotations
@@ -28,6 +28,8 @@ from conclave.engines.zones.kernels_failovers import RECOVERED, UNRECOVERED, UNS
 from conclave.explaining.failover.experiment import Experiment
 from conclave.explaining.failover.sampler import Sampler
 from conclave.semantics.requests.request import Request
+from conclave.semantics.traces.trace import Trace
+from conclave.specs.election import uniqueness
 from conclave.specs.failover import has_working_leader, works_alone, works_with_followers
 from conclave.systems.executables.live.model import as_live_system
 from conclave.systems.executables.live.states import NEVER, UNIFORM_HABITS, TimedState
@@ -35,6 +37,8 @@ from conclave.systems.executables.runs.planned import PlannedRun
 from conclave.systems.executables.runs.plans import SEND, Fault, Plan, Scale, Until, Victim
 from conclave.systems.executables.runs.search import Search
 from conclave.systems.programs.live.behavior import SEEDS
+from conclave.systems.programs.live.binding import run_behavior
+from conclave.systems.programs.live.replay import LiveViolation, Replayer
 from conclave.systems.programs.live.run import Rules
 from conclave.systems.programs.live.swarm import possible_faults
 
@@ -45,10 +49,12 @@ class NodeSampler(Sampler):
     default_events = budgets.FAILOVER_NODE_EVENTS
     tick = Fraction(1)
 
-    def __init__(self, request: Request, experiment: Experiment) -> None:
+    def __init__(self, request: Request, experiment: Experiment, is_replayable: bool) -> None:
         model: Any = experiment.model
         model._constants.behavior.dialogues.processes.deviations.are_tolerated = True
         self._experiment = experiment
+        self._is_replayable = is_replayable
+        self._deadline = request.deadline
         self._cores = min(request.threads or usable_cores(), self.batch // 3)
         self._workers: list[Worker] = []
         self._stack = ExitStack()
@@ -76,10 +82,27 @@ class NodeSampler(Sampler):
                 channel.send(self._measure(*channel.receive()))
 
     def _measure(self, seeds: Sequence[int], waits: Waits) -> list[np.void]:
-        def take(seed: int) -> np.void:
-            return _FailoverRun(self._search.rules, self._experiment, self._scale, waits, Random(seed)).measure()
+        return [self._take(seed, waits).result for seed in seeds]
 
-        return [self._search.repeating(partial(take, seed)) for seed in seeds]
+    def _take(self, seed: int, waits: Waits) -> _FailoverRun:
+        def take() -> _FailoverRun:
+            run = _FailoverRun(self._search.rules, self._experiment, self._scale, waits, Random(seed))
+            run.measure(starts_together=self._is_replayable)
+            return run
+
+        return self._search.repeating(take)
+
+    def trace(self, seed: int, waits: Waits, ends_at_two_leaders: bool) -> Trace | None:
+        if not self._is_replayable:
+            return None
+        run = self._take(seed, waits)
+        choices = run.recorded(int(run.result["events_until_two_leaders"]) if ends_at_two_leaders else None)
+        model = self._search.rules.model
+        finding = LiveViolation("", choices, model._constants.world)
+        trace = Replayer(model, self._deadline, has_new_libraries=False).repeat(finding)
+        if trace is not None:
+            self._stack.callback(run_behavior(trace.model).close)
+        return trace
 
 
 class _FailoverRun(PlannedRun):
@@ -88,12 +111,13 @@ class _FailoverRun(PlannedRun):
     link_capacity = NEVER  # a node may be paused for good
 
     def __init__(self, rules: Rules, experiment: Experiment, scale: Scale, waits: Waits, random: Random) -> None:
-        self._result: Any = np.zeros(1, MEASUREMENT)[0]
-        self._result["election"] = -1
+        self.result: Any = np.zeros(1, MEASUREMENT)[0]
+        self.result["election"] = -1
         self._followed: list[int] = []
         self._calm_start = self._sent_before_calm = 0
         self._outage_start: int | None = None
         self._struck = Counter[str]()
+        self._healed = self._grace = 0
         seeds = random.choices(range(UNIFORM_HABITS, SEEDS, UNIFORM_HABITS), k=rules.model._constants.size)
         super().__init__(rules, (), Plan(tuple(seeds), random.getrandbits(30)), scale, {})
         self.behavior.least_latency = round(experiment.least_latency)
@@ -105,14 +129,15 @@ class _FailoverRun(PlannedRun):
             can_hear = self.system.can_hear
             vars(self.system)["can_hear"] = lambda i, leader: not self.system.is_paused(i) and can_hear(i, leader)
 
-    def measure(self) -> np.void:
-        result = self._result
+    def measure(self, starts_together: bool) -> None:
+        """Take the run, and fill in ``result``."""
+        result = self.result
         result["ending"] = UNSETTLED
+        if not starts_together and not self._experiment.is_cold:
+            self._start_one_by_one()
         if self._experiment.is_cold or self._await_strike():
             self._measure_recovery()
         result["events"] = self.work
-        measurement: np.void = result
-        return measurement
 
     def _start_one_by_one(self) -> None:
         system = self.system
@@ -129,19 +154,18 @@ class _FailoverRun(PlannedRun):
 
     def _await_strike(self) -> bool:
         """Go on to a random moment of a settled calm, and count the messages before it. Return whether there is one."""
-        self._start_one_by_one()
         scale = self._waits.scale
         length = 2 * scale + sum(self._draws.randrange(scale) for _ in range(3))
         while self._await_calm(length - scale, self._waits.patience):
             calm_start = self._calm_start
             sent = self.sent
             if self._await_calm(length, calm_start) and self._calm_start == calm_start:
-                self._result["messages_at_rest"] = self.sent - sent
+                self.result["messages_at_rest"] = self.sent - sent
                 return True
         return False
 
     def _measure_recovery(self) -> None:
-        result = self._result
+        result = self.result
         waits = self._waits
         sent = self._begin_strikes()
         if sent is None:
@@ -181,17 +205,22 @@ class _FailoverRun(PlannedRun):
                 yield Fault(name, SEND, 0, Victim.LEADER, Until.TIME, length, self._draws.getrandbits(30))
 
     def _count_from_now(self) -> None:
-        self._calm_start = self._result["strike"] = self.now
+        self._calm_start = self.result["strike"] = self.now
         self._sent_before_calm = self._sent_before_strike = self.sent
-        self._result["outage"] = self._result["broken_calm"] = 0
+        self.result["outage"] = self.result["broken_calm"] = 0
 
     def _await_calm(self, length: int, deadline: int) -> bool:
-        """Go on until a calm has lasted so long since the last fault. Return whether one that begins in time does."""
+        """Go on until a calm has lasted so long after the faults. Return whether one that begins in time does."""
 
         def is_calm() -> bool:
-            return bool(self._followed) and self._calm_start <= deadline
+            return bool(self._followed) and self._calm_start <= deadline + self._grace
 
-        self._go_on(lambda: max(self._calm_start, self.last_fault) + length if is_calm() else deadline)
+        def end() -> int:
+            if is_calm():
+                return max(self._calm_start, self.last_fault, self._healed) + length
+            return deadline + self._grace
+
+        self._go_on(end)
         return is_calm()
 
     def _go_on(self, end: Callable[[], int]) -> None:
@@ -208,6 +237,12 @@ class _FailoverRun(PlannedRun):
 
     # What the run reports
 
+    def _plan_end(self, fault: Fault, values: tuple[int, ...], leaders: list[int], victim: int) -> None:
+        super()._plan_end(fault, values, leaders, victim)
+        healed = max(self._healed, self.now)
+        self._healed = max([healed, *(one.end for one in self._lasting if one.end < NEVER)])
+        self._grace += self._healed - healed
+
     def _on_fault(self, name: str) -> None:
         if not self._struck and not self._experiment.is_cold:
             self._count_from_now()
@@ -218,7 +253,11 @@ class _FailoverRun(PlannedRun):
         self._note_calm()
 
     def _note_calm(self) -> None:
-        result = self._result
+        result = self.result
+        if not result["has_two_leaders"] and not uniqueness(self.system):
+            result["has_two_leaders"] = 1
+            result["events_until_two_leaders"] = len(self.choices)
+
         goal = works_with_followers if self.has_followers else works_alone
         followed = [leader for leader in self.leaders if goal(self.system, leader)]
         if followed != self._followed:

@@ -78,6 +78,13 @@ class Replayer:
             return self.confirm(LiveViolation(finding.name, finding.unshrunk, finding.world), prop, details)
         return None
 
+    def repeat(self, finding: LiveViolation) -> Trace | None:
+        """Return the run, whether or not it violates the property."""
+        with self._in_time():
+            for _, trace in self._attempts(finding):
+                return trace
+        return None
+
     def trace(self, leaderless: Leaderless) -> Trace | None:
         outage = leaderless.outage
         with self._in_time():
