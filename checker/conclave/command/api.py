@@ -367,7 +367,7 @@ def measure_failover(
         if file is not None:
             from conclave.explaining.failover.saving import failed_run
 
-            if found := failed_run(replace(request, deadline=Deadline(seconds)), times):
+            if found := failed_run(Request(experiment.model, name, (), max_bytes, Deadline(seconds), threads), times):
                 write_output(Path(file), found.saved.text(Path(file).parent), FileKind.SAVED_RUN)
     except Interrupted:
         raise KeyboardInterrupt from None

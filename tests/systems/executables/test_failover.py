@@ -55,7 +55,7 @@ def test_runs_without_a_majority_never_recover(capsys):
 
 def test_nodes_that_elect_nobody_never_have_a_leader():
     times = measure_failover(running.Stream, runs=1)
-    assert times.never_had_leader == 1 and not times.passed
+    assert times.never_had_leader == 1 and times.passed  # they claim nothing
 
 
 def test_two_leaders_are_counted_and_saved(capsys, tmp_path):
