@@ -8,6 +8,7 @@ from collections.abc import Callable, Collection, Iterator, Sequence
 from copy import copy
 from fractions import Fraction
 from functools import reduce
+from itertools import pairwise
 from math import prod
 from random import Random
 from typing import Any, NamedTuple, Self
@@ -73,12 +74,12 @@ class Waits(NamedTuple):
 class Cycles(NamedTuple):
     """What has happened in a stretch of a run.
 
-    timers: for each timer, the times at which it has expired.
-    values: for each value of each variable, the times at which the variable has got it.
+    counts: for each value of a variable that takes its values in a fixed order, the times at which it has got it.
+    others: the same for the other variables, and for each timer the times at which it has expired.
     """
 
-    timers: list[Int64Array]
-    values: list[Int64Array]
+    counts: list[Int64Array]
+    others: list[Int64Array]
 
 
 class FailoverWalker(TimedWalker):
@@ -200,13 +201,14 @@ class FailoverWalker(TimedWalker):
         times = times[is_within]
         labels = self.labels[is_within]
         is_expiry = self._arrays["role"][labels] == roles.EXPIRY
-        timers = _grouped(times[is_expiry], self._arrays["slot"][labels[is_expiry]])
+        cycles = Cycles([], _grouped(times[is_expiry], self._arrays["slot"][labels[is_expiry]]))
 
-        values: list[Int64Array] = []
         for column in self._variables_after(self.edges[is_within]):
             changes = np.flatnonzero(np.diff(column)) + 1
-            values += _grouped(times[changes], column[changes])
-        return Cycles(timers, values)
+            values = column[changes].tolist()
+            has_fixed_order = len({*pairwise(values)}) == len({*values[:-1]})
+            (cycles.counts if has_fixed_order else cycles.others).extend(_grouped(times[changes], column[changes]))
+        return cycles
 
     def _variables_after(self, edges: Int64Array) -> Iterator[Int64Array]:
         """Yield the values of each scalar of the model's own. A ``Counter`` is left out, since it never returns."""

@@ -20,7 +20,7 @@ _LEAST_REPEATS = 3
 class Period(NamedTuple):
     """How a settled cluster repeats, in ticks.
 
-    longest_cycle: the longest time in which one variable usually returns to a value.
+    longest_cycle: the longest time in which a variable that counts usually returns to a value.
     joint: the least common multiple of the cycles that repeat exactly.
     """
 
@@ -29,14 +29,14 @@ class Period(NamedTuple):
 
 
 def period_of(cycles: Cycles) -> Period:
-    exact = [cycle for gaps in _gaps([*cycles.timers, *cycles.values]) if (cycle := _exact_cycle(gaps))]
-    usual = (_exact_cycle(gaps) or int(gaps.mean()) for gaps in _gaps(cycles.values))
+    exact = [cycle for gaps in _gaps([*cycles.counts, *cycles.others]) if (cycle := _exact_cycle(gaps))]
+    usual = (_exact_cycle(gaps) or int(gaps.mean()) for gaps in _gaps(cycles.counts))
     return Period(max(usual, default=0), lcm(*exact))
 
 
 def has_open_cycle(cycles: Cycles) -> bool:
     """Return whether a variable has had some value too seldom, so that a longer run may show a longer cycle."""
-    return any(times.size < _LEAST_REPEATS for times in cycles.values)
+    return any(times.size < _LEAST_REPEATS for times in cycles.counts)
 
 
 def _gaps(series: list[Int64Array]) -> Iterator[Int64Array]:
