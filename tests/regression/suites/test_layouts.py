@@ -82,7 +82,9 @@ def plain(tmp_path_factory):
     path.write_text(tomlkit.dumps({"model": "chang-roberts", "configuration": ENTRIES}))
     results = [check_one(one, SuiteOptions(memory=2**30)) for one in read_suite(path).configurations]
     record(results)
-    assert all(check_one(one, SuiteOptions(memory=2**30)).ledger.passes for one in read_suite(path).configurations)
+    for one in read_suite(path).configurations:
+        (difference,) = check_one(one, SuiteOptions(memory=2**30)).differences
+        assert (difference.subject, difference.expected) == ("dropped no dead leader", "a reason")
     return results, tomllib.loads(path.read_text())
 
 
