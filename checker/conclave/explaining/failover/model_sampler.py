@@ -7,6 +7,7 @@ shows it. A model that reads a ``Timer`` or a clock keeps its tick, and the runs
 from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import replace
+from fractions import Fraction
 from itertools import chain, repeat
 from math import floor, log10
 
@@ -175,7 +176,7 @@ class ModelSampler(Sampler):
     def _new_walker(self, parts: int) -> FailoverWalker:
         experiment = self._experiment
         timing = timing_of(self._model)
-        least_latency = parts * min(experiment.least_latency / as_fraction(timing.resolution), timing.latency)
+        least_latency = parts * min(experiment.least_latency / as_fraction(timing.resolution), Fraction(timing.latency))
         strikes = [*experiment.strikes.values()]
         poll = self._request.deadline.check_time
         try:

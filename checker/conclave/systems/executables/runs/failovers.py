@@ -37,7 +37,6 @@ from conclave.systems.executables.runs.planned import PlannedRun
 from conclave.systems.executables.runs.plans import SEND, Fault, Plan, Scale, Until, Victim
 from conclave.systems.executables.runs.search import Search
 from conclave.systems.programs.live.behavior import SEEDS
-from conclave.systems.programs.live.binding import run_behavior
 from conclave.systems.programs.live.replay import LiveViolation, Replayer
 from conclave.systems.programs.live.run import Rules
 from conclave.systems.programs.live.swarm import possible_faults
@@ -101,7 +100,8 @@ class NodeSampler(Sampler):
         finding = LiveViolation("", choices, model._constants.world)
         trace = Replayer(model, self._deadline, has_new_libraries=False).repeat(finding)
         if trace is not None:
-            self._stack.callback(run_behavior(trace.model).close)
+            repeated: Any = trace.model
+            self._stack.callback(repeated._constants.behavior.close)
         return trace
 
 
