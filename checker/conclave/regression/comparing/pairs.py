@@ -388,10 +388,9 @@ class VersionPair:
         entered = (self._old.entered, self._new.entered)
         old, new = requests
         is_edited = has_other_code(old.model, new.model, *entered)
-        if not is_edited and old.model.parameters == new.model.parameters and Traits.of(new.model).has_compiled_steps:
-            # Widening takes most of the time, and cannot tell the same statements apart.
-            old, new = (request.with_tactics(widening_seconds=0) for request in requests)
-        change = compare_versions(title, old, new, self._options.visible, *entered, case.configuration)
+        is_compiled = Traits.of(new.model).has_compiled_steps
+        is_renaming = is_compiled and not is_edited and old.model.parameters == new.model.parameters
+        change = compare_versions(title, old, new, self._options.visible, *entered, case.configuration, is_renaming)
         return _Compared(case, requests, change, is_edited)
 
     def _title(self, case: _Case, model: Model | None = None) -> str:

@@ -102,6 +102,7 @@ SMALL_SYSTEM = 20_000
 """With fewer expressions, finding out whether the states are few takes about a second."""
 
 _FIRST_STEPS = 300
+_FIRST_STEPS_OF_RENAMING = 20
 _LATER_STEPS = 20_000
 _GLANCE_RUNS = 2000
 _MORE_SECONDS = "more --seconds may find a run that shows it"
@@ -124,14 +125,20 @@ def compare_versions(
     in_old: EnterTree,
     in_new: EnterTree,
     configuration: Configuration | None = None,
+    is_renaming: bool = False,
 ) -> VersionChange:
     """Compare verdicts and ``visible`` behavior. Raises ``ModelMistake`` and ``UsageError``, like the explorer.
 
     configuration: that of a suite, whose settings the requests have. It chooses the engine, and the goal of chances.
+    is_renaming: whether the code differs at most in names and order. The comparison is complete all the same, but
+    spends less on looking for a difference.
     """
+    if is_renaming:
+        old, new = (request.with_tactics(widening_seconds=0) for request in (old, new))
+    first_steps = _FIRST_STEPS_OF_RENAMING if is_renaming else _FIRST_STEPS
     for request in (old, new):
         check_observed(request.model, visible)
-    change = _Comparison(title, old, new, visible, in_old, in_new, configuration).decide()
+    change = _Comparison(title, old, new, visible, in_old, in_new, configuration, first_steps).decide()
     figures = (*_changed_limit(old.model, new.model), *changed_durations(old.model, new.model), *change.figures)
     if not figures and (change.is_none or change.is_unknown):
         figures = tuple(changed_coverage(old.model, new.model))
@@ -155,7 +162,9 @@ class _Comparison:
         in_old: EnterTree,
         in_new: EnterTree,
         configuration: Configuration | None,
+        first_steps: int,
     ) -> None:
+        self._first_steps = first_steps
         self._old = old
         self._new = new
         self._visible = visible
@@ -226,7 +235,7 @@ class _Comparison:
     def _try_rules(self) -> None:
         if self._rules is None:
             self._compile(self._old.model, self._new.model)
-            self._attempt(lambda rules: rules.run_in_lockstep(_FIRST_STEPS), _SEARCH_SECONDS)
+            self._attempt(lambda rules: rules.run_in_lockstep(self._first_steps), _SEARCH_SECONDS)
             self._attempt(RuleComparison.prove, _PROOF_SECONDS, share=1)
 
     def _by_rules_or_states(self) -> VersionChange:
