@@ -118,7 +118,6 @@ class FailoverTimes:
             "two_leaders": self.two_leaders,
             "waited": self.patience,
             "tied": self.tied,
-            "unsettled": self.never_had_leader,
             "without_fault": self.without_fault,
             "missed": self.missed,
             "warnings": [warning.words for warning in self.warnings],
