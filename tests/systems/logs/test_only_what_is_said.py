@@ -78,6 +78,16 @@ def test_a_primary_that_is_left_running(explain: Explain, lines: list[str], is_r
     assert result["status"] == (2 if is_replaced else 0)
 
 
+@pytest.mark.soundness
+@pytest.mark.parametrize("holder", ["a", "c"])
+def test_a_log_that_begins_cut_off_in_a_pause(explain: Explain, holder: str) -> None:
+    a = said("PAUSE: DCS is not accessible", range(30, 301, 10))
+    b = said(FOLLOWS.format("b", holder), (0, 10, 20)) + said(TAKES, [150])
+    result = explain("patroni", a=a, b=b)
+    assert any("a leaves its primary running" in finding for finding in result["findings"]) == (holder == "a")
+    assert result["status"] == 2
+
+
 @pytest.mark.parametrize(
     "loop",
     [

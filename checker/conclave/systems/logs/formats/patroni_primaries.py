@@ -120,10 +120,18 @@ def _postponed(logs: Logs, promotion: _Period, finished: Line | None) -> Logs:
     return replace(logs, facts=tuple(facts), evidence=replace(evidence, acts=acts))
 
 
-def _unrenewed_primaries(node: str, entries: Sequence[LogEntry]) -> Iterator[_Period]:
+def _begins_as_primary(node: str, members: MemberLogs) -> bool:
+    """Return whether another member was last seen to follow this one when the log of this one begins."""
+    begins = min((entry.line.time for entry in members.entries[node]), default=-inf)
+    others = (entry for other, log in members.entries.items() if other != node for entry in log)
+    earlier = (entry for entry in others if entry.name in ("follow", *HOLDS) and entry.line.time <= begins)
+    last = max(earlier, key=lambda entry: entry.line.time, default=None)
+    return last is not None and last.fields.get("leader") in (node, members.ids.get(node, node))
+
+
+def _unrenewed_primaries(node: str, entries: Sequence[LogEntry], is_primary: bool) -> Iterator[_Period]:
     """Yield the periods in which a member stays primary although it does not renew the lock."""
     current: _Period | None = None
-    is_primary = False
     for entry in entries:
         is_cut_off_in_pause = entry.name == "unreachable" and "PAUSE: " in entry.line.message
         is_left_alone = is_cut_off_in_pause or entry.name == "left_running"
@@ -143,7 +151,7 @@ def with_unlocked_primaries(logs: Logs, members: MemberLogs) -> Logs:
     """Report each primary that says that it has no lock, or that is not stopped before another member has it."""
     holds = [(node, entry.line) for node, log in members.entries.items() for entry in log if entry.name in HOLDS]
     for node, entries in members.entries.items():
-        for period in _unrenewed_primaries(node, entries):
+        for period in _unrenewed_primaries(node, entries, _begins_as_primary(node, members)):
             # Once the agent has left PostgreSQL running, no line would show that it stops.
             until = period.last.time
             if period.entries[-1].name == "left_running":
