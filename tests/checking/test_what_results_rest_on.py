@@ -123,7 +123,8 @@ def test_a_terminal_state_is_noted_and_fails_only_if_claimed():
     result = check(load_class(LOCKS))
     assert result.holds and "--property no_deadlock" in notes_text(result)
     assert "terminal" not in notes_text(check(load_class(ORDERED_LOCKS)))
-    assert [*check(load_class(LOCKS + '    claims = ("no_deadlock",)')).violated] == ["no deadlock"]
+    for claims in ('("no_deadlock",)', '("no_deadlock")', '{"no_deadlock"}'):
+        assert [*check(load_class(f"{LOCKS}    claims = {claims}")).violated] == ["no deadlock"]
 
 
 def test_a_property_of_the_model_keeps_its_name():

@@ -223,3 +223,12 @@ def test_nothing_is_called_recorded_on_a_full_disk(monkeypatch: pytest.MonkeyPat
     output = check(2, "--record")
     assert "cannot be recorded in standby.toml" in output
     assert "recorded for the first time" not in output and "as recorded" not in output
+
+
+def test_fewer_nodes_by_default_need_a_reason() -> None:
+    MODEL.write_text(edited(UNTIMED, "    rounds = ", "    n = Param(3)\n    rounds = "))
+    SUITE.write_text('model = "standby.py"\n[[configuration]]\n')
+    check(0, "--record")
+    edit(MODEL, "n = Param(3)", "n = Param(2)")
+    check(1, "--record")
+    assert reasons() == {"n_below_3": ""}

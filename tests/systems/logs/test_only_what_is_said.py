@@ -79,6 +79,14 @@ def test_a_primary_that_is_left_running(explain: Explain, lines: list[str], is_r
 
 
 @pytest.mark.soundness
+def test_a_primary_that_is_cut_off_in_a_pause_and_demotes_itself_late(explain: Explain) -> None:
+    a = said(LEADS.format("a"), (0, 10, 20)) + said("PAUSE: DCS is not accessible", range(30, 141, 10))
+    a += said("Demoting self (immediate-nolock)", [250])
+    b = said(FOLLOWS.format("b", "a"), (0, 10, 20)) + said(TAKES, [150])
+    assert explain("patroni", a=a, b=b)["status"] == 2
+
+
+@pytest.mark.soundness
 @pytest.mark.parametrize("holder", ["a", "c"])
 def test_a_log_that_begins_cut_off_in_a_pause(explain: Explain, holder: str) -> None:
     a = said("PAUSE: DCS is not accessible", range(30, 301, 10))

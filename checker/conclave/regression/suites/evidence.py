@@ -42,7 +42,7 @@ def defaults_of(configuration: Configuration, model: Model, has_sizes: bool) -> 
     classes = [*dict.fromkeys([*type(model).__mro__, *AuthorCode.of(model).source_classes()])]
     own = {name for cls in classes if is_user_class(cls) for name in vars(cls)}
     names = {*own, "n"} - stored_parameters(type(model), configuration.parameters).keys()
-    if has_sizes or configuration.engine == EVERY_N:
+    if (has_sizes and "n" not in own) or configuration.engine == EVERY_N:
         names.discard("n")
     faults = {name: count for name, count in declared_faults(model).items() if count != "0" and not has_sizes}
     return faults | {name: text for name, text in stored_values(model).items() if name in names}

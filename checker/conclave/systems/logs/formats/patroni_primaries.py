@@ -17,7 +17,8 @@ from conclave.systems.logs.formats.patroni_lines import CANCELLED
 from conclave.systems.logs.log_line import Line
 
 _SAYS_CANCELLED = re.compile(rf"{CANCELLED}|lost leader before promote")
-_NOT_PRIMARY = ("follow", "follow_owner", "release", "offline", "demote", "demoted")
+_DEMOTES = ("offline", "demote", "demoted")
+_NOT_PRIMARY = ("follow", "follow_owner", "release", *_DEMOTES)
 
 _NOT_PROMOTED = (
     "{node} may never have become primary after {place}, where the model promotes it at once: check PostgreSQL's log"
@@ -156,6 +157,8 @@ def with_unlocked_primaries(logs: Logs, members: MemberLogs) -> Logs:
             until = period.last.time
             if period.entries[-1].name == "left_running":
                 until = period.after.line.time if period.after else inf
+            elif period.after and period.after.name in _DEMOTES:  # so it was the primary until then
+                until = period.after.line.time
             rivals = [
                 (other, line) for other, line in holds if other != node and period.first.time <= line.time <= until
             ]
