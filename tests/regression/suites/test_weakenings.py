@@ -9,6 +9,7 @@ from pathlib import Path
 import pytest
 
 from conclave.regression.suites import record
+from tests.checking.test_what_results_rest_on import DOOR
 from tests.editing import edited, with_reasons
 from tests.regression.suites.commands import conclave
 
@@ -232,3 +233,16 @@ def test_fewer_nodes_by_default_need_a_reason() -> None:
     edit(MODEL, "n = Param(3)", "n = Param(2)")
     check(1, "--record")
     assert reasons() == {"n_below_3": ""}
+
+
+def test_strong_fairness_needs_a_reason_once_a_proof_rests_on_it() -> None:
+    MODEL.write_text(edited(DOOR, "self.is_open and ", ""))
+    SUITE.write_text('model = "standby.py"\n[[configuration]]\nparameters = { n = 2 }\n')
+    check(0, "--record")
+    MODEL.write_text(DOOR)
+    check(1, "--record")
+    assert reasons() == {"assumes_strong_fairness_enter": ""}
+
+    SUITE.write_text(with_reasons(SUITE.read_text()))
+    edit(MODEL, "def enter", "def come_in")
+    check(0)

@@ -44,6 +44,8 @@ def was_compared(assumption: Assumption, configuration: Configuration, recorded:
     """Return whether the version that recorded a configuration would have noticed that an assumption is new."""
     if assumption.kind in _NEW_IN_0_10 and configuration.may_predate("0.10.0"):
         return False
+    if assumption.kind is AssumptionKind.STRONG_FAIRNESS:
+        return configuration.is_recorded and not configuration.may_predate("0.16.0")
     if configuration.is_recorded and not configuration.may_predate("0.9.0"):
         return True
     if assumption.kind is AssumptionKind.ALMOST_SURE:

@@ -125,7 +125,6 @@ UNSTORED_KINDS = (
     AssumptionKind.DELAY,
     AssumptionKind.CLOCKS_RUN_ON,
     AssumptionKind.READS_INITIAL_FAULTS,
-    AssumptionKind.STRONG_FAIRNESS,
 )
 """Suites and ``diff`` do not count them when they ask whether a proof has become weaker."""
 
