@@ -33,7 +33,7 @@ OF_AN_UNKNOWN = {"exceeded", "failed_proof", "weaker", "tried"}
 OF_THE_TRACE = {"trace", "position", "beyond", "is_hint"}
 LOST = {"preamble", "vacuous", "is_met_initially", "certificate", "why", "false_parts", "overflow"}
 LOST |= {"assumptions", "failover", "is_proved_beyond", "bounded_by", "narrower", "deciding_lines", "brief_why"}
-LOST |= {"statements", "next_question"}
+LOST |= {"statements", "next_question", "weak_suffices_for"}
 LOST |= {"may_be_vacuous", "counterexamples", "unused_rules"}
 
 
