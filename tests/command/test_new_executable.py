@@ -174,7 +174,7 @@ def test_a_project_does_not_check_the_suites_of_the_examples(capsys: pytest.Capt
     assert main(["new", "--examples"]) == main(["new", "mine"]) == 0
     capsys.readouterr()
     assert main(["check", "--only", "message", "--processes", "1", "--json"]) == 0  # liferaft.toml has the word, too
-    assert [result["suite"] for result in json.loads(capsys.readouterr().out)] == ["mine"]
+    assert [result["suite"] for result in json.loads(capsys.readouterr().out)] == ["mine", "mine"]
 
 
 def test_examples_are_copied_without_what_was_built(
