@@ -9,7 +9,6 @@ from pathlib import Path
 import pytest
 
 from conclave.regression.suites import record
-from tests.checking.test_what_results_rest_on import DOOR
 from tests.editing import edited, with_reasons
 from tests.regression.suites.commands import conclave
 
@@ -79,6 +78,25 @@ class Standby(Election):
     @invariant
     def few_rounds(self):
         return self.round >= 0
+
+    def is_leader(self, i):
+        return self.leads[i]
+"""
+DOOR = """from conclave import *
+
+class Door(Election):
+    claims = ("termination",)
+    is_open = Var(bool)
+    leads = Map(Election.Node, bool)
+
+    @rule
+    def swing(self):
+        self.is_open = not self.is_open
+
+    @rule(fair="strong")
+    def enter(self):
+        when(self.is_open and not self.leads[0])
+        self.leads[0] = True
 
     def is_leader(self, i):
         return self.leads[i]
