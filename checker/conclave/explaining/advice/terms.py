@@ -79,7 +79,9 @@ def _is_part_of_election(trace: Trace, step: TraceStep) -> bool:
     if step.is_fault_of_environment and not is_timeout:
         return False
     changed = {change.variable for change in step.changes} & own_names(trace.model)
-    return bool(step.sent or step.received) or ((is_timeout or step.rule.is_fair) and len(changed) > 1)
+    before, after = (leaders_in(trace, state) for state in trace.states[step.number - 1 : step.number + 1])
+    does_more = len(changed) > 1 or before != after
+    return bool(step.sent or step.received) or ((is_timeout or step.rule.is_fair) and does_more)
 
 
 def _steps_near_end(trace: Trace) -> Iterator[_Transition]:
