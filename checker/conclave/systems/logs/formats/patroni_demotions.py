@@ -5,12 +5,13 @@ In the model a demotion is one step, at its first line. A real one lasts until P
 
 import re
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import replace
 
 from conclave.base.numerals import plural
 from conclave.systems.logs.event import Fact, FactKind, Logs
 from conclave.systems.logs.format import LogEntry, MemberLogs
 from conclave.systems.logs.formats.patroni_acts import HANG_SECONDS
+from conclave.systems.logs.formats.patroni_periods import Period, describe_line
 from conclave.systems.logs.log_line import Line
 
 _SAYS_DEMOTION = re.compile(r"[Dd]emot(?:ing|ed) (?:self|myself|primary)|lost leader lock")
@@ -19,21 +20,8 @@ _OVER = ("follow", "follow_owner", "release", "unreachable", "start", "take", "r
 _LEFT_OUT = "{node} may have stayed primary after {place}, where the model demotes it at once: check PostgreSQL's log"
 
 
-@dataclass
-class _Demotion:
-    """The lines in which a member says that it demotes itself, and the next one that shows it in another state."""
-
-    node: str
-    entries: list[LogEntry]
-    after: Line | None = None
-
-    @property
-    def first(self) -> Line:
-        return self.entries[0].line
-
-    @property
-    def last(self) -> Line:
-        return self.entries[-1].line
+class _Demotion(Period):
+    """A period in which a member says that it demotes itself."""
 
     @property
     def renewals(self) -> list[Line]:
@@ -53,7 +41,7 @@ def _demotions(node: str, entries: Sequence[LogEntry]) -> Iterator[_Demotion]:
             if is_demoting:
                 current = _Demotion(node, [entry])
         elif entry.name in _OVER:
-            yield replace(current, after=entry.line)
+            yield replace(current, after=entry)
             current = None
         elif is_demoting or entry.name == "demoting":
             current.entries.append(entry)
@@ -87,7 +75,7 @@ def _corrected(facts: Sequence[Fact], demotion: _Demotion) -> Iterator[Fact]:
         if fact.kind is not FactKind.ENDS or fact.node != demotion.node or fact.line not in lines:
             yield fact
         elif demotion.is_finished:
-            yield replace(fact, line=demotion.after or demotion.last, is_late=True)
+            yield replace(fact, line=demotion.after.line if demotion.after else demotion.last, is_late=True)
     yield from (Fact(FactKind.HOLDS, demotion.node, line) for line in demotion.renewals)
 
 
@@ -96,11 +84,11 @@ def _describe(demotion: _Demotion, rivals: Sequence[tuple[str, Line]]) -> str:
     last = demotion.last
     parts = [
         f"{demotion.node} is demoting itself for {last.time - first.time:.1f} s, "
-        f"from {first.when} ({first.location}) to {last.when} ({last.location})"
+        f"from {describe_line(first)} to {describe_line(last)}"
     ]
     if demotion.renewals:
         parts.append(f"it renews its lock {plural(len(demotion.renewals), 'time')} meanwhile")
-    parts += [f"{node} takes the lock at {line.when} ({line.location})" for node, line in rivals]
+    parts += [f"{node} takes the lock at {describe_line(line)}" for node, line in rivals]
     if not demotion.is_finished:
         parts.append("no line shows that the demotion ends")
     return "; ".join(parts)

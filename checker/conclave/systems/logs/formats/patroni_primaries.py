@@ -6,7 +6,7 @@ fail. The model has no pause and no failsafe mode, in which a primary goes on wi
 
 import re
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from math import inf
 
 from conclave.systems.logs.acts import Act, ActKind, Evidence
@@ -14,6 +14,7 @@ from conclave.systems.logs.event import Fact, FactKind, Logs
 from conclave.systems.logs.format import LogEntry, MemberLogs
 from conclave.systems.logs.formats.patroni_acts import HANG_SECONDS, HOLDS
 from conclave.systems.logs.formats.patroni_lines import CANCELLED
+from conclave.systems.logs.formats.patroni_periods import Period, describe_line
 from conclave.systems.logs.log_line import Line
 
 _SAYS_CANCELLED = re.compile(rf"{CANCELLED}|lost leader before promote")
@@ -28,36 +29,9 @@ _UNLOCKED = (
 )
 
 
-@dataclass
-class _Period:
-    """The lines in which a member says that it is in some state, and the next entry that shows it in another."""
-
-    node: str
-    entries: list[LogEntry]
-    after: LogEntry | None = None
-
-    @property
-    def first(self) -> Line:
-        return self.entries[0].line
-
-    @property
-    def last(self) -> Line:
-        return self.entries[-1].line
-
-    @property
-    def text(self) -> str:
-        if self.first is self.last:
-            return f"at {_place(self.first)}"
-        return f"for {self.last.time - self.first.time:.1f} s, from {_place(self.first)} to {_place(self.last)}"
-
-
-def _place(line: Line) -> str:
-    return f"{line.when} ({line.location})"
-
-
-def _promotions(node: str, entries: Sequence[LogEntry]) -> Iterator[_Period]:
+def _promotions(node: str, entries: Sequence[LogEntry]) -> Iterator[Period]:
     """Yield the promotions. Each ends at the line that shows the member as the primary, or without the lock."""
-    current: _Period | None = None
+    current: Period | None = None
     for entry in entries:
         is_pending = entry.fields.get("is_pending") or entry.name == "resume"
         is_cancelled = _SAYS_CANCELLED.search(entry.line.message)
@@ -68,7 +42,7 @@ def _promotions(node: str, entries: Sequence[LogEntry]) -> Iterator[_Period]:
             yield replace(current, after=entry)
             current = None
         if is_pending or (entry.name == "take" and "promoted self" in entry.line.message):
-            current = _Period(node, [entry])
+            current = Period(node, [entry])
     if current is not None:
         yield current
 
@@ -89,7 +63,7 @@ def with_slow_promotions(logs: Logs, members: MemberLogs) -> Logs:
                 logs = _postponed(logs, promotion, after.line)
             elif after is not None and is_cancelled:
                 logs = _postponed(logs, promotion, None)
-                finding += f"; the promotion is cancelled at {_place(after.line)}"
+                finding += f"; the promotion is cancelled at {describe_line(after.line)}"
             else:
                 hint = _NOT_PROMOTED.format(node=node, place=promotion.first.location)
                 logs = replace(_postponed(logs, promotion, None), hint=logs.hint or hint)
@@ -98,7 +72,7 @@ def with_slow_promotions(logs: Logs, members: MemberLogs) -> Logs:
     return logs
 
 
-def _postponed(logs: Logs, promotion: _Period, finished: Line | None) -> Logs:
+def _postponed(logs: Logs, promotion: Period, finished: Line | None) -> Logs:
     """Move the beginning of a leadership from that of its promotion to the line that shows it finished, if any."""
     node = promotion.node
     lines = {entry.line for entry in promotion.entries}
@@ -130,14 +104,14 @@ def _begins_as_primary(node: str, members: MemberLogs) -> bool:
     return last is not None and last.fields.get("leader") in (node, members.ids.get(node, node))
 
 
-def _unrenewed_primaries(node: str, entries: Sequence[LogEntry], is_primary: bool) -> Iterator[_Period]:
+def _unrenewed_primaries(node: str, entries: Sequence[LogEntry], is_primary: bool) -> Iterator[Period]:
     """Yield the periods in which a member stays primary although it does not renew the lock."""
-    current: _Period | None = None
+    current: Period | None = None
     for entry in entries:
         is_cut_off_in_pause = entry.name == "unreachable" and "PAUSE: " in entry.line.message
         is_left_alone = is_cut_off_in_pause or entry.name == "left_running"
         if entry.name in ("unlocked", "failsafe") or (is_primary and is_left_alone):
-            current = current or _Period(node, [])
+            current = current or Period(node, [])
             current.entries.append(entry)
         elif entry.name in (*HOLDS, *_NOT_PRIMARY):
             is_primary = entry.name in HOLDS
@@ -170,7 +144,7 @@ def with_unlocked_primaries(logs: Logs, members: MemberLogs) -> Logs:
             else:
                 continue
             for other, line in rivals[:1]:
-                finding += f"; {other} leads with the lock at {_place(line)}"
+                finding += f"; {other} leads with the lock at {describe_line(line)}"
             hint = _UNLOCKED.format(node=node, place=period.first.location)
             logs = replace(logs, findings=(*logs.findings, finding), hint=logs.hint or hint)
     return logs
