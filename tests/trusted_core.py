@@ -94,7 +94,6 @@ DOORS = {
     "explaining/hints/idle_parameters.py": Door(
         "with_idle_parameters", "``without_new_proofs`` (``checking/asking/extras.py``) checks its result."
     ),
-    "explaining/expressions/user_expressions.py": Door("UserExpression", "A trace only carries it to the reports."),
     "explaining/faults/untried.py": Door(
         "untried_faults untried_in faults_to_add UntriedFaults", "It proposes faults. An answer names those it covers."
     ),

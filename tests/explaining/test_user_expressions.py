@@ -9,7 +9,7 @@ import pytest
 
 from conclave import Map, Model, Network, Optional, Param, Range, Set, Var, eventually, receive, rule, temporal, when
 from conclave.base.errors import ModelFault, UsageError
-from conclave.explaining.expressions.user_expressions import parse_expression
+from conclave.explaining.expressions.user_expressions import evaluator_of, formatter_of, parse_expression
 from conclave.language.data.types import ORIGIN
 from conclave.models.row_lease import RowLease
 
@@ -88,7 +88,7 @@ def shown(text: str, model: Model | None = None, **values: Any) -> str:
     model = model or Sample()
     state = tuple((dict(zip(model.variables, next(model.initial_states()), strict=True)) | values).values())
     expression = parse_expression(text, model)
-    return expression.formatter(model)(expression.evaluator(model)(state))
+    return formatter_of(expression, model)(evaluator_of(expression, model)(state))
 
 
 @pytest.mark.parametrize(

@@ -192,9 +192,9 @@ def _shown_as_dict(trace: Trace) -> dict[str, Any]:
     if not trace.choice.shown or Traits.of(trace.model).holds_objects:
         return {}
     from conclave.explaining.expressions.shown_values import shown_values
-    from conclave.explaining.expressions.user_expressions import UserExpression
+    from conclave.explaining.expressions.user_expressions import variable_expression
 
-    variables = [UserExpression.of_variable(name) for name in trace.model.variables if name in trace.choice.shown]
+    variables = [variable_expression(name) for name in trace.model.variables if name in trace.choice.shown]
     return {
         text: [{"error": value.text} if value.is_error else value.text for value in values]
         for text, values in shown_values(trace, [*variables, *trace.choice.expressions]).items()

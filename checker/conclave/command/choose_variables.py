@@ -16,8 +16,8 @@ from conclave.semantics.traces.shown_variables import hidden_names
 from conclave.semantics.traces.variable_choice import USUAL, VariableChoice, names_in_path
 
 if TYPE_CHECKING:
-    from conclave.explaining.expressions.user_expressions import UserExpression
     from conclave.semantics.results.costs import Bound
+    from conclave.semantics.traces.variable_choice import UserExpression
 
 
 _TOKEN = r"""'(?:\\.|[^'])*'|"(?:\\.|[^"])*"|."""

@@ -19,7 +19,6 @@ from conclave.command.reports.markup import Markup, compressed_markup, element, 
 from conclave.command.reports.state_table import StateTable
 from conclave.command.reports.why_markup import findings_markup
 from conclave.explaining.expression_limits import evaluate_limited, expression_limits
-from conclave.explaining.expressions.user_expressions import UserExpression
 from conclave.explaining.shrinking.effort import Effort
 from conclave.explaining.why.finding_rows import without_details
 from conclave.explaining.why.questions.answering import WhyAnswerer
@@ -29,6 +28,7 @@ from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.answers import Section
 from conclave.semantics.results.verdict import Verdict
 from conclave.semantics.traces.trace import Trace
+from conclave.semantics.traces.variable_choice import UserExpression
 
 _SHARE = 0.35
 """The work for the whole answers about one run, as a part of that for a *Why*."""

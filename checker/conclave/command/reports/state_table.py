@@ -12,7 +12,6 @@ from functools import partial
 from typing import Any
 
 from conclave.explaining.expressions.shown_values import values_in
-from conclave.explaining.expressions.user_expressions import UserExpression
 from conclave.language.data.types import INSTANT, BoolType, MapType, OptionalType, Plain, RecordType, Type
 from conclave.language.election import identities_of
 from conclave.language.model import Model, State
@@ -28,7 +27,7 @@ from conclave.semantics.traces.trace_text import (
     printable,
     short_node_name,
 )
-from conclave.semantics.traces.variable_choice import ALL_VARIABLES, VariableChoice
+from conclave.semantics.traces.variable_choice import ALL_VARIABLES, UserExpression, VariableChoice
 
 _MAX_COLUMNS = 12
 """A map with more keys is shown in a single cell."""

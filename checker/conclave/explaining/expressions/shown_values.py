@@ -7,10 +7,11 @@ from typing import NamedTuple
 from conclave.base.errors import ModelFault
 from conclave.explaining.expression_limits import evaluate_briefly, evaluate_limited, expression_limits
 from conclave.explaining.expressions.shortening import shortened
-from conclave.explaining.expressions.user_expressions import UserExpression
+from conclave.explaining.expressions.user_expressions import evaluator_of, formatter_of
 from conclave.language.model import Model, State
 from conclave.semantics.traces.absolute_counters import with_absolute_counters
 from conclave.semantics.traces.trace import Trace
+from conclave.semantics.traces.variable_choice import UserExpression
 
 
 class ShownValue(NamedTuple):
@@ -67,8 +68,8 @@ def _evaluate(expression: UserExpression, model: Model, states: Iterable[State])
 def value_in(expression: UserExpression, model: Model, state: State) -> ShownValue:
     """Evaluate in this process, without any limit."""
     try:
-        value = expression.evaluator(model)(state)
-        return ShownValue(expression.formatter(model)(value), truth=value if isinstance(value, bool) else None)
+        value = evaluator_of(expression, model)(state)
+        return ShownValue(formatter_of(expression, model)(value), truth=value if isinstance(value, bool) else None)
     except ModelFault as fault:
         return ShownValue(fault.problem, is_error=True)
     except Exception as error:  # from the author's ``__repr__``

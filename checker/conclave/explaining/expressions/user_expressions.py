@@ -7,7 +7,6 @@ with absolute counters that reports use.
 import ast
 import warnings
 from collections.abc import Callable, Iterator, Mapping
-from dataclasses import dataclass
 from enum import Enum
 from functools import partial
 from itertools import islice
@@ -31,6 +30,7 @@ from conclave.language.timers import has_instants
 from conclave.semantics.interpreter.instrumented import instrumentation
 from conclave.semantics.interpreter.interpreter import as_model_error
 from conclave.semantics.interpreter.subject import Traits
+from conclave.semantics.traces.variable_choice import UserExpression
 
 _FILE = "<expression>"
 _ATOMS = (bool, int, float, str)
@@ -41,33 +41,18 @@ class _NoValue(ModelFault):
     """An expression has done or returned what no expression may."""
 
 
-@dataclass(frozen=True)
-class UserExpression:
-    """``text`` is what the user has typed. ``source`` is how a method would spell it: ``self.total() + self.x``."""
+def variable_expression(name: str) -> UserExpression:
+    return UserExpression(name, f"{SELF}.{name}" if name.isidentifier() else f"getattr({SELF}, {name!r})")
 
-    text: str
-    source: str
 
-    @classmethod
-    def of_variable(cls, name: str) -> UserExpression:
-        return cls(name, f"{SELF}.{name}" if name.isidentifier() else f"getattr({SELF}, {name!r})")
+def evaluator_of(expression: UserExpression, model: Model) -> Callable[[State], Any]:
+    """Return the function that gives the value in a state, or raises ``ModelFault``. The model keeps its state."""
+    return partial(_value_or_fault, _compile(expression.source, model), model)
 
-    @property
-    def tree(self) -> ast.expr:
-        """A fresh syntax tree of ``source``."""
-        return ast.parse(self.source, mode="eval").body
 
-    def function(self, model: Model) -> Callable[[Any], Any]:
-        """Return the expression as a function of a model, which reads that model's current state."""
-        return _compile(self.source, model)
-
-    def evaluator(self, model: Model) -> Callable[[State], Any]:
-        """Return the function that gives the value in a state, or raises ``ModelFault``. The model keeps its state."""
-        return partial(_value_or_fault, self.function(model), model)
-
-    def formatter(self, model: Model) -> Callable[[Any], str]:
-        """Return the function that formats a value, as reports do for the model's variables."""
-        return partial(_format, model, declared_type(self.tree, model))
+def formatter_of(expression: UserExpression, model: Model) -> Callable[[Any], str]:
+    """Return the function that formats a value, as reports do for the model's variables."""
+    return partial(_format, model, declared_type(_syntax_tree(expression.source), model))
 
 
 def parse_expression(text: str, model: Model) -> UserExpression:
@@ -112,12 +97,12 @@ def _compile(source: str, model: Model) -> Callable[[Any], Any]:
 def _mistakes(expression: UserExpression, model: Model, state: State) -> Iterator[str]:
     """Evaluate in one state, and yield the failures that do not depend on the state."""
     try:
-        _value(expression.function(model), model, state)
+        _value(_compile(expression.source, model), model, state)
     except Exception as error:
         if _is_mistake(error, model):
             yield _as_fault(error, model).problem
 
-    for part in _closed_parts(expression.tree):
+    for part in _closed_parts(_syntax_tree(expression.source)):
         function = _compile(ast.unparse(part), model)
         try:
             _value(function, model, state)

@@ -2,13 +2,17 @@
 
 import re
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from conclave.explaining.expressions.user_expressions import UserExpression
 
 USUAL = "*"
 """Stands for the variables that appear without a choice."""
+
+
+@dataclass(frozen=True)
+class UserExpression:
+    """``text`` is what the user has typed. ``source`` is how a method would spell it: ``self.total() + self.x``."""
+
+    text: str
+    source: str
 
 
 @dataclass(frozen=True)

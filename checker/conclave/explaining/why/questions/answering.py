@@ -15,7 +15,6 @@ from conclave.base.numerals import plural
 from conclave.explaining.expressions.expression_names import SELF, outer_names
 from conclave.explaining.expressions.shortening import shortened, with_magnitudes
 from conclave.explaining.expressions.shown_values import ShownValue, value_in
-from conclave.explaining.expressions.user_expressions import UserExpression
 from conclave.explaining.why.finding_rows import without_details
 from conclave.explaining.why.questions.bad_state import BadState
 from conclave.explaining.why.questions.listing import Listing
@@ -35,6 +34,7 @@ from conclave.semantics.results.answers import Section, WhyAnswer
 from conclave.semantics.results.deciding_lines import DecidingFact, DecidingLine, Reading
 from conclave.semantics.traces.trace import Trace
 from conclave.semantics.traces.trace_text import format_step
+from conclave.semantics.traces.variable_choice import UserExpression
 
 _MAX_CELLS = 4
 """Of more cells that an expression reads, only those with the latest writes are explained."""

@@ -5,7 +5,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 
 from conclave.base.errors import UsageError
-from conclave.explaining.expressions.user_expressions import UserExpression, parse_expression
+from conclave.explaining.expressions.user_expressions import parse_expression
 from conclave.explaining.why.slicing.cells import cell_name, cell_type
 from conclave.explaining.why.slicing.events import Cell
 from conclave.language.data.data_types import UnionType
@@ -16,6 +16,7 @@ from conclave.language.steps import Message, Step
 from conclave.semantics.requests.property_selection import select_properties
 from conclave.semantics.traces.shown_variables import hidden_names
 from conclave.semantics.traces.trace_text import join_with_or
+from conclave.semantics.traces.variable_choice import UserExpression
 
 _STEP = re.compile(r"(.*)@([^]@)'\"]*)", re.DOTALL)
 _CALL = re.compile(r"(?:self\.)?(\w+)\s*(?:\((.*)\))?", re.DOTALL)
