@@ -28,8 +28,9 @@ from conclave.explaining.timing.sums import (
 )
 from conclave.explaining.timing.unordered import is_heartbeat
 from conclave.explaining.why.blame import FaultEvents
-from conclave.explaining.why.causality import CausalGraph, StatePath, differences, value_at
+from conclave.explaining.why.causality import CausalGraph, differences
 from conclave.explaining.why.counterfactual import Counterfactual
+from conclave.explaining.why.slicing.cells import StatePath, value_at
 from conclave.language.data.types import Plain
 from conclave.language.faults.skew import OFFSET_VARIABLES
 from conclave.language.model import State

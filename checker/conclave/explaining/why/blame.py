@@ -15,8 +15,9 @@ from typing import NamedTuple
 
 from conclave.base.deadline import GaveUp
 from conclave.explaining.why.arrows import Arrow, MessageOutcome
-from conclave.explaining.why.causality import CausalGraph, StatePath, link_of, value_at
+from conclave.explaining.why.causality import CausalGraph, link_of
 from conclave.explaining.why.counterfactual import Counterfactual, Intervention
+from conclave.explaining.why.slicing.cells import StatePath, value_at
 from conclave.explaining.why.why_temporal import describe_parties
 from conclave.language.classes.bound_rules import Expiry
 from conclave.language.data.data_types import ClassType, UnionType

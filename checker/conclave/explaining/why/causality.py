@@ -11,6 +11,7 @@ from functools import cached_property
 
 from conclave.base.work import TRIAL_STEP, portion, spend
 from conclave.explaining.why.arrows import Arrow, arrows_of
+from conclave.explaining.why.slicing.cells import StatePath, value_at, with_values
 from conclave.language.data.types import MapType, Plain, Type
 from conclave.language.model import Model, State
 from conclave.semantics.interpreter.interpreter import Interpreter, Message
@@ -21,9 +22,6 @@ _SHARE = 0.4
 """Each step is executed once for every earlier write. A trace that takes more of the work gets no dependencies."""
 _MAX_STEPS = 400
 """A longer trace would only use up that share."""
-
-StatePath = tuple[int, ...]
-"""A location in a state: a variable's index, followed by indices into its nested maps."""
 
 
 @dataclass(frozen=True)
@@ -161,16 +159,3 @@ def differences(value_type: Type, old: Plain, new: Plain, cell: StatePath) -> It
 def link_of(model: Model, message: Message) -> StatePath:
     ends = model.networks[message.network].type.keys
     return list(model.variables).index(message.network), ends.index(message.source), ends.index(message.target)
-
-
-def value_at(state: Plain, cell: StatePath) -> Plain:
-    for index in cell:
-        state = state[index]
-    return state
-
-
-def with_values(state: State, values: Mapping[StatePath, Plain]) -> State:
-    for (index, *rest), value in values.items():
-        item = with_values(state[index], {tuple(rest): value}) if rest else value
-        state = (*state[:index], item, *state[index + 1 :])
-    return state

@@ -7,17 +7,10 @@ alone leads from a loop to the goal, it cannot test a cause, and the steps of th
 from collections.abc import Callable, Iterator
 from functools import partial
 
-from conclave.engines.counterexamples.confirm import Observer, reachability_goal
+from conclave.engines.counterexamples.confirm import Observer, goals_of
 from conclave.explaining.why.rerun import RunExtension
 from conclave.language.formulas.formula import (
-    Always,
-    And,
-    Eventually,
     Formula,
-    Implies,
-    LeadsTo,
-    Or,
-    is_propositional,
     steps_of,
 )
 from conclave.language.model import Model, Rule, State
@@ -52,21 +45,6 @@ class Goal:
 
     def met_in(self, state: State) -> set[int]:
         return {number for number, test in enumerate(self.tests) if test(state)}
-
-
-def goals_of(formula: Formula) -> Iterator[tuple[Formula, bool]]:
-    """Yield the state formulas that a formula waits for, each with whether it must hold for good."""
-    match formula:
-        case Or(left, right) | And(left, right):
-            yield from (*goals_of(left), *goals_of(right))
-        case Eventually(Always(goal)) | Always(goal) if is_propositional(goal):
-            yield goal, True
-        case Eventually(goal) | LeadsTo(_, goal) if is_propositional(goal):
-            yield goal, False
-        case Implies(_, rest) | Always(rest) | Eventually(rest) | LeadsTo(_, rest):
-            yield from goals_of(rest)
-        case _ if (reachable := reachability_goal(formula)) is not None:
-            yield reachable, False
 
 
 Schedule = Callable[[RunExtension], Iterator[None]]

@@ -10,11 +10,9 @@ These sentences only describe the run. Its causes are the subject of ``why_viola
 from collections.abc import Sequence
 from functools import partial
 
-from conclave.engines.counterexamples.confirm import Observer, exit_after, observe_atoms, reachability_goal
+from conclave.engines.counterexamples.confirm import Observer, exit_after, goals_of, observe_atoms, reachability_goal
 from conclave.engines.liveness.horizon.formulas import up_to_horizon
 from conclave.engines.liveness.ltl.lasso_check import ObservedRun, evaluate
-from conclave.explaining.run_ending import steps_enabled_at_end
-from conclave.explaining.why.continuation import goals_of
 from conclave.language.data.counters import counter_minima
 from conclave.language.data.lifted_bounds import is_lifted
 from conclave.language.data.types import Plain
@@ -42,6 +40,7 @@ from conclave.language.timers import runs
 from conclave.semantics.interpreter.interpreter import Message
 from conclave.semantics.interpreter.parties import parties
 from conclave.semantics.traces.absolute_counters import loop_growth, shift_step, with_absolute_counters
+from conclave.semantics.traces.replay import steps_enabled_at_end
 from conclave.semantics.traces.step_wording import BY_NUMBER, StepWording
 from conclave.semantics.traces.trace import Trace, TraceStep
 from conclave.semantics.traces.trace_text import format_content, join_with_and, node_name, short_node_name

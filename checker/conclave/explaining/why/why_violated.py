@@ -15,8 +15,9 @@ from dataclasses import replace
 
 from conclave.base.errors import ConclaveError
 from conclave.explaining.why.blame import BlameAnalysis, FaultEvents, Hypothesis, deliver_in_order
-from conclave.explaining.why.causality import Dependency, StatePath, value_at, with_values
+from conclave.explaining.why.causality import Dependency
 from conclave.explaining.why.counterfactual import Counterfactual, Intervention
+from conclave.explaining.why.slicing.cells import StatePath, value_at, with_values
 from conclave.explaining.why.why_temporal import describe_random_choices, is_zeno
 from conclave.language.classes.bound_rules import Expiry
 from conclave.language.data.types import Plain

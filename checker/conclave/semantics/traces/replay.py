@@ -7,8 +7,10 @@ from conclave.base.errors import InternalError
 from conclave.language.data.counters import has_absolute_counters
 from conclave.language.data.types import Type
 from conclave.language.model import Model, Rule, State
+from conclave.language.rules import Pace
 from conclave.language.steps import Argument, Step
 from conclave.language.timeouts.waits import is_wait
+from conclave.language.timers import has_instants
 from conclave.semantics.interpreter.horizon import HORIZONS
 from conclave.semantics.interpreter.interpreter import Interpreter, Message, StepOutcome
 from conclave.semantics.traces.trace import Change, Trace, TraceStep, changes_between
@@ -113,3 +115,13 @@ def trace_step(
         fault=outcome.fault,
         output=output,
     )
+
+
+def steps_enabled_at_end(trace: Trace) -> list[Step]:
+    """Return the steps that could go on with a run that ends, apart from those that change nothing."""
+    rules = {rule.name: rule for rule in trace.model.rules}
+    enabled = Interpreter(trace.model).enabled_steps(trace.states[-1])
+    steps = [step for step in enabled if not rules[step.rule].is_delivery_optional]
+    if has_instants(trace.model):  # time still passes
+        return [step for step in steps if rules[step.rule].timing is not Pace.TICK]
+    return steps

@@ -10,6 +10,7 @@ from functools import lru_cache
 from types import CodeType, ModuleType
 from typing import Any
 
+from conclave.explaining.why.slicing.rewriting import stored_names, text_of
 from conclave.semantics.frontend.source import node_position
 from conclave.semantics.results.condition import Condition, NamedValues
 
@@ -24,17 +25,6 @@ _NOTED = (ast.Name, ast.Attribute, ast.Subscript, ast.Call, ast.BinOp, *_COMPREH
 _NOTE = "%note"
 _SUMMAND = "%summand"
 _VALUE = "%value"
-
-
-@lru_cache(maxsize=1024)
-def text_of(node: ast.AST) -> str:
-    """Like ``ast.unparse``, without the second pair of parentheses around a generator that is the only argument."""
-    text = ast.unparse(node)
-    for part in ast.walk(node):
-        if isinstance(part, ast.GeneratorExp):
-            generator = ast.unparse(part)
-            text = text.replace(f"({generator})", generator)
-    return text
 
 
 @dataclass
@@ -116,17 +106,6 @@ class Scope:
 
 def _shortened(text: str) -> str:
     return text if len(text) <= _MAX_VALUE_LENGTH else text[:_MAX_VALUE_LENGTH] + "…"
-
-
-@lru_cache(maxsize=1024)
-def stored_names(node: ast.AST) -> tuple[str, ...]:
-    """Return the variables that a node assigns in the scope around it."""
-    if isinstance(node, ast.Name):
-        return (node.id,) if isinstance(node.ctx, ast.Store) else ()
-    if isinstance(node, ast.FunctionDef | ast.MatchAs) and node.name:
-        return (node.name,)
-    children = node.ifs if isinstance(node, ast.comprehension) else ast.iter_child_nodes(node)
-    return tuple(name for child in children for name in stored_names(child))
 
 
 def _load(name: str) -> ast.expr:

@@ -9,8 +9,7 @@ from itertools import groupby
 from operator import itemgetter
 from typing import Any, NamedTuple
 
-from conclave.engines.counterexamples.confirm import Observer
-from conclave.explaining.why.continuation import goals_of
+from conclave.engines.counterexamples.confirm import Observer, goals_of
 from conclave.explaining.why.questions.reads import cells_behind, questions_about
 from conclave.explaining.why.questions.rule_table import RuleTable
 from conclave.explaining.why.slicing.events import Cell, cells_read

@@ -1,12 +1,11 @@
 """Finds, names and shows the cells of a state, and the other values that the author's code computes."""
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import fields, is_dataclass
 from enum import Enum
 from typing import Any
 
 from conclave.base.errors import ModelFault
-from conclave.explaining.why.causality import with_values
 from conclave.explaining.why.slicing.events import Access, Cell
 from conclave.language.data.data_types import UnionType
 from conclave.language.data.types import INSTANT, MapType, OptionalType, Plain, RecordType, Type
@@ -14,6 +13,22 @@ from conclave.language.data.values import View, location_of, show, to_view
 from conclave.language.instants import is_reading
 from conclave.language.model import Model, State
 from conclave.language.timers import has_instants
+
+StatePath = tuple[int, ...]
+"""A location in a state: a variable's index, followed by indices into its nested maps."""
+
+
+def value_at(state: Plain, cell: StatePath) -> Plain:
+    for index in cell:
+        state = state[index]
+    return state
+
+
+def with_values(state: State, values: Mapping[StatePath, Plain]) -> State:
+    for (index, *rest), value in values.items():
+        item = with_values(state[index], {tuple(rest): value}) if rest else value
+        state = (*state[:index], item, *state[index + 1 :])
+    return state
 
 
 def cell_of(value: Any) -> Cell | None:

@@ -16,7 +16,6 @@ from operator import attrgetter, itemgetter
 from types import MethodType, ModuleType
 from typing import Any, NamedTuple
 
-from conclave.explaining.why.false_parts.scope import stored_names
 from conclave.explaining.why.slicing.cells import (
     cell_name,
     cell_of,
@@ -41,7 +40,7 @@ from conclave.explaining.why.slicing.events import (
     ValueKind,
     Write,
 )
-from conclave.explaining.why.slicing.rewriting import QUANTIFIERS, assignments_in, callee_name
+from conclave.explaining.why.slicing.rewriting import QUANTIFIERS, assignments_in, callee_name, stored_names
 from conclave.language.classes.model_state import sent_messages
 from conclave.language.data.read_tracking import locations_read
 from conclave.language.data.values import View, to_view

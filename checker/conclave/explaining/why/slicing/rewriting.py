@@ -14,7 +14,6 @@ from functools import lru_cache
 from types import CodeType, FunctionType
 from typing import Any
 
-from conclave.explaining.why.false_parts.scope import stored_names, text_of
 from conclave.explaining.why.slicing.control_flow import skipped_code
 from conclave.explaining.why.slicing.events import BranchKind, Site
 from conclave.language.diagnostics.source_positions import is_checker_file, is_environment_file
@@ -348,3 +347,25 @@ def _bound_names(root: ast.AST) -> Iterator[str]:
                 yield name
             case ast.MatchAs(name=str(name)) | ast.MatchStar(name=str(name)) | ast.MatchMapping(rest=str(name)):
                 yield name
+
+
+@lru_cache(maxsize=1024)
+def text_of(node: ast.AST) -> str:
+    """Like ``ast.unparse``, without the second pair of parentheses around a generator that is the only argument."""
+    text = ast.unparse(node)
+    for part in ast.walk(node):
+        if isinstance(part, ast.GeneratorExp):
+            generator = ast.unparse(part)
+            text = text.replace(f"({generator})", generator)
+    return text
+
+
+@lru_cache(maxsize=1024)
+def stored_names(node: ast.AST) -> tuple[str, ...]:
+    """Return the variables that a node assigns in the scope around it."""
+    if isinstance(node, ast.Name):
+        return (node.id,) if isinstance(node.ctx, ast.Store) else ()
+    if isinstance(node, ast.FunctionDef | ast.MatchAs) and node.name:
+        return (node.name,)
+    children = node.ifs if isinstance(node, ast.comprehension) else ast.iter_child_nodes(node)
+    return tuple(name for child in children for name in stored_names(child))
