@@ -51,21 +51,12 @@ from conclave.semantics.results.verdict import (
     never_enabled_rules,
 )
 from conclave.semantics.traces.trace import Trace
-from conclave.semantics.transitions.system import LabeledSystem
+from conclave.semantics.transitions.system import inapplicable_properties
 
 _HORIZON_RULES = slice(-len(HORIZONS), None)
 """Where the tables of a search count the pseudo-rules that mark the horizon. Only a system with a horizon has them."""
 _MAX_LATE_STEPS = 2000
 """A longer run is not replayed after the deadline, since that takes seconds."""
-
-
-def inapplicable_properties(properties: Sequence[Property], system: LabeledSystem) -> dict[str, str]:
-    """Return the properties that are skipped because no state could violate them, each with the reason."""
-    return {
-        prop.name: prop.lacking.missing
-        for prop, predicate in zip(properties, system.predicates, strict=True)
-        if prop.lacking is not None and prop.lacking.is_left_out and predicate.is_always_true
-    }
 
 
 def search_statistics(exploration: Exploration) -> Statistics:

@@ -4,7 +4,7 @@ from contextlib import suppress
 from dataclasses import replace
 
 from conclave.base.errors import ModelFault
-from conclave.checking.verdicts import temporal
+from conclave.checking.verdicts import violations
 from conclave.engines.counterexamples.confirm import (
     Observer,
     premise_of,
@@ -85,10 +85,10 @@ def _of_formula(builder: VerdictBuilder, prop: TemporalProperty, formula: Formul
     violated = builder.build(prop, Outcome.VIOLATED)
     if is_ctl(formula):
         _require_dead_end(trace, formula)
-        return temporal.confirm_violation(violated, replace(trace, loop_start=None), prop, formula)
+        return violations.confirm_violation(violated, replace(trace, loop_start=None), prop, formula)
 
     with suppress(ReplayError):
-        return temporal.confirm_violation(violated, replace(trace, loop_start=None), prop, formula)
+        return violations.confirm_violation(violated, replace(trace, loop_start=None), prop, formula)
     if trace.loop_start is None:
         raise NoViolation(f"none violates {prop.name}")
     if not closes_loop(trace.model, trace.states[trace.loop_start], trace.states[-1]):
@@ -98,7 +98,7 @@ def _of_formula(builder: VerdictBuilder, prop: TemporalProperty, formula: Formul
     if repeats_ties(trace):
         raise Undecided("the loop has ties, and only a search can tell whether chance stops them")
     try:
-        return temporal.confirm_violation(violated, trace, prop, formula)
+        return violations.confirm_violation(violated, trace, prop, formula)
     except ReplayError:
         raise NoViolation(_why_no_lasso(trace, prop.name)) from None
 

@@ -17,7 +17,7 @@ from conclave.checking.beyond.sample import WALKS
 from conclave.checking.lifted.lifting import passes_bound
 from conclave.checking.lifted.named_numbers import Named, named_values, raised, widening_numbers
 from conclave.checking.lifted.number_parameters import chooses_numbers
-from conclave.checking.verdicts import temporal
+from conclave.checking.verdicts import violations
 from conclave.engines.counterexamples.confirm import rules_toward_goal
 from conclave.engines.liveness.resolve import resolve_atoms
 from conclave.language.classes.referenced_names import names_in_user_code
@@ -230,5 +230,5 @@ def judge(name: str, trace: Trace, is_trapped: bool) -> Verdict:
     if trace.fault is None and selection.temporal:
         prop, formula = selection.temporal[0]
         undecided = builder.build(prop, Outcome.UNKNOWN)
-        return temporal.confirm_violation(undecided, trace, prop, resolve_atoms(trace.model, formula), is_trapped)
+        return violations.confirm_violation(undecided, trace, prop, resolve_atoms(trace.model, formula), is_trapped)
     raise ReplayError(f"the run does not refute {name}")

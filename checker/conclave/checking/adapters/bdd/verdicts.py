@@ -20,8 +20,7 @@ from conclave.checking.asking.in_worker import check_in_worker
 from conclave.checking.asking.unknown import compilation_stopped, stopped_by
 from conclave.checking.engine import timed_run
 from conclave.checking.verdicts.certificates import save_certificate
-from conclave.checking.verdicts.states import inapplicable_properties
-from conclave.checking.verdicts.temporal import formula_errors
+from conclave.checking.verdicts.violations import formula_errors
 from conclave.engines.audit.random_runs import RandomRunAudit
 from conclave.engines.bdd.confirm import ConfirmationScript
 from conclave.engines.bdd.diagrams import BYTES_PER_NODE
@@ -55,6 +54,7 @@ from conclave.semantics.results.verdict import (
     met_initially,
 )
 from conclave.semantics.traces.replay import ReplayError, replay
+from conclave.semantics.transitions.system import inapplicable_properties
 
 # If Z3 gets less time or memory, more verdicts say "not wholly confirmed"; no outcome changes. With more, the user
 # waits longer, or loses the proof to a limit. The values are judgments, which no benchmark measures.

@@ -10,7 +10,7 @@ from conclave.base.thresholds import threshold
 from conclave.base.work import Allowance, is_metered, spending
 from conclave.checking import budgets
 from conclave.checking.engine import has_bdd_library
-from conclave.checking.verdicts.temporal import formula_errors
+from conclave.checking.verdicts.violations import formula_errors
 from conclave.engines.liveness.resolve import resolve_atoms
 from conclave.language.formulas.formula import CtlFormula, Formula, Next, StepAtom, atoms_of
 from conclave.language.properties import TemporalProperty

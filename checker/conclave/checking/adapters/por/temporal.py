@@ -16,7 +16,6 @@ from conclave.checking.adapters.por.endless_runs import EndlessRuns, has_symmetr
 from conclave.checking.adapters.por.steady_states import runs_from
 from conclave.checking.verdicts.horizon import downgrade_if_doomed, downgrade_without_progress
 from conclave.checking.verdicts.temporal import (
-    confirm_violation,
     decide,
     evaluate_all,
     missing_occasion,
@@ -24,6 +23,7 @@ from conclave.checking.verdicts.temporal import (
     valuation_with_witness,
     witness_of,
 )
+from conclave.checking.verdicts.violations import confirm_violation
 from conclave.engines.audit.by_coverage import audit_atoms
 from conclave.engines.counterexamples.confirm import premise_of, reachability_goal
 from conclave.engines.liveness.decide import find_vacuity

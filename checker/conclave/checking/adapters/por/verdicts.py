@@ -263,9 +263,10 @@ class ReducedCheck:
         return builder.build(prop, Outcome.HOLDS, vacuous=vacuity_reason(exploration, index, prop))
 
     def _state_results(self, exploration: Exploration) -> Run:
-        from conclave.checking.verdicts.states import inapplicable_properties, search_statistics, stop_reason
+        from conclave.checking.verdicts.states import search_statistics, stop_reason
         from conclave.engines.audit.by_coverage import audit_search
         from conclave.engines.audit.random_runs import RandomRunAudit
+        from conclave.semantics.transitions.system import inapplicable_properties
 
         request = self._request
         search = exploration.search

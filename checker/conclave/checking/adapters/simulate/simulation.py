@@ -15,7 +15,6 @@ from typing import TYPE_CHECKING
 from conclave.base.deadline import REPORT_SECONDS, check_deadlines
 from conclave.base.numerals import format_count, plural
 from conclave.base.text import Text
-from conclave.checking.verdicts.states import inapplicable_properties
 from conclave.engines.liveness.resolve import resolve_atoms
 from conclave.engines.search.random_walk import Walker
 from conclave.engines.search.shrinking import replay_labels, shrink
@@ -31,6 +30,7 @@ from conclave.semantics.results.refutation import confirm_violation
 from conclave.semantics.results.scope_text import Extent, Method, belongs_to_environment
 from conclave.semantics.results.verdict import NO_VIOLATION, Outcome, Verdict, VerdictBuilder
 from conclave.semantics.traces.random_loops import needs_trap, refutable_by_one_run
+from conclave.semantics.transitions.system import inapplicable_properties
 
 if TYPE_CHECKING:
     from conclave.checking.adapters.simulate.lassos import LassoFinder
@@ -136,11 +136,11 @@ class Simulation:
 
             trace = finder.counterexample(self._walker)
             if trace is not None and not needs_trap(prop, trace):
-                from conclave.checking.verdicts import temporal
+                from conclave.checking.verdicts import violations
 
                 verdict = self._builder.build(prop, Outcome.VIOLATED)
                 formula = resolve_atoms(trace.model, dict(self.request.selection.temporal)[prop])
-                self._report(prop, temporal.confirm_violation(verdict, trace, prop, formula))
+                self._report(prop, violations.confirm_violation(verdict, trace, prop, formula))
 
     def _report_violation(self, prop: Property, start: State, path: Labels) -> None:
         path = shrink(self.native, self.properties, prop, start=self._pack(start), path=path)
@@ -191,7 +191,7 @@ def _lasso_finders(request: Request, native: NativeSystem) -> dict[TemporalPrope
         return {}
 
     from conclave.checking.adapters.simulate.lassos import LassoFinder
-    from conclave.checking.verdicts.temporal import formula_errors
+    from conclave.checking.verdicts.violations import formula_errors
 
     model = native.system.model
     finders = {}

@@ -15,7 +15,6 @@ from conclave.checking.adapters.symbolic.query import state_properties
 from conclave.checking.asking.unknown import all_unknown
 from conclave.checking.engine import timed_run
 from conclave.checking.time_method import time_method
-from conclave.checking.verdicts.states import inapplicable_properties
 from conclave.engines.audit.random_runs import RandomRunAudit
 from conclave.engines.search.exploration import compile_for_search
 from conclave.engines.smt.effort import BOUNDED
@@ -36,6 +35,7 @@ from conclave.semantics.results.refutation import confirm_violation
 from conclave.semantics.results.scope_text import Extent, Method
 from conclave.semantics.results.verdict import NO_VIOLATION, Outcome, Run, Stop, Verdict, VerdictBuilder
 from conclave.semantics.traces.trace import with_waits
+from conclave.semantics.transitions.system import inapplicable_properties
 
 _FIRST_WORK = 18_000_000
 """In Z3's resource units, about six seconds. That finds the usual bugs of timing with three nodes."""

@@ -17,8 +17,7 @@ from conclave.base.deadline import Cause, GaveUp, Interrupted, interruptible
 from conclave.base.numerals import plural
 from conclave.checking.asking.unknown import compilation_stop, stopped_by
 from conclave.checking.verdicts.certificates import subject_with_sizes
-from conclave.checking.verdicts.states import inapplicable_properties
-from conclave.checking.verdicts.temporal import formula_errors
+from conclave.checking.verdicts.violations import formula_errors
 from conclave.engines.audit.random_runs import RandomRunAudit
 from conclave.engines.liveness.graph.step_names import matches_step_name, parse_step_names
 from conclave.engines.liveness.resolve import resolve_atoms
@@ -39,6 +38,7 @@ from conclave.semantics.requests.request import Request
 from conclave.semantics.results.covering import find_gap
 from conclave.semantics.results.scope_text import Extent, Method
 from conclave.semantics.results.verdict import Outcome, Stop, Verdict, VerdictBuilder
+from conclave.semantics.transitions.system import inapplicable_properties
 
 
 class LemmaCheck:

@@ -22,7 +22,6 @@ from conclave.checking.adapters.symbolic.temporal import TemporalCheck
 from conclave.checking.asking.unknown import compilation_stopped
 from conclave.checking.engine import Engine, timed_run
 from conclave.checking.verdicts.certificates import save_certificate, subject_with_sizes
-from conclave.checking.verdicts.states import inapplicable_properties
 from conclave.engines.audit.random_runs import RandomRunAudit
 from conclave.engines.smt.certificate import certificate as certificate_text
 from conclave.engines.smt.effort import BOUNDED, Stage
@@ -36,6 +35,7 @@ from conclave.semantics.requests.request import Request
 from conclave.semantics.results.notes import certificate_note
 from conclave.semantics.results.reasons import detail
 from conclave.semantics.results.verdict import NO_VIOLATION, Outcome, Run, Stop, Verdict, VerdictBuilder
+from conclave.semantics.transitions.system import inapplicable_properties
 
 
 def check_in_stages(request: Request, engine: Engine, stages: Sequence[Stage], certificate: Path | None) -> Run:

@@ -13,7 +13,6 @@ from itertools import islice, product
 from typing import Any
 
 from conclave.base.errors import ConclaveError
-from conclave.checking.verdicts.states import inapplicable_properties
 from conclave.command.reports.live.simulator import MAX_INITIAL_STATES, StepSimulator
 from conclave.command.reports.standalone.javascript import JavaScriptPrinter, cell_encodings
 from conclave.command.reports.state_table import StateTable, TableRow
@@ -42,7 +41,7 @@ from conclave.semantics.traces.trace_text import (
     printable,
     short_node_name,
 )
-from conclave.semantics.transitions.system import Predicate, TransitionSystem
+from conclave.semantics.transitions.system import Predicate, TransitionSystem, inapplicable_properties
 
 _ABSENT = "0"
 """Takes the place of a function that the model does not need or does not define."""
