@@ -3,8 +3,9 @@
 import pytest
 
 from conclave import Election, Map, Network, Param, Range, invariant, receive, timeout, when
+from conclave.base import work as counted_work
 from conclave.base.deadline import Deadline, check_deadlines
-from conclave.base.work import STORED_ZONE, spend, unmetered
+from conclave.base.work import STORED_ZONE, recording_backstops, spend, unmetered
 from conclave.base.worker import worker_processes
 from conclave.checking.adapters.explorer import dropping, obsolete_proof
 from conclave.checking.adapters.explorer.zones import check as zone_check
@@ -16,6 +17,7 @@ from conclave.engines.zones import search
 from conclave.semantics.requests import forecast
 from conclave.semantics.requests.forecast import Budget
 from conclave.semantics.requests.request import Request
+from tests.fast_clock import FAST, set_clock_speed
 
 
 class Counters(Election):
@@ -182,9 +184,22 @@ def test_a_turn_that_cannot_pause_is_given_up(delay_obsolete, monkeypatch, zones
             check_deadlines()
 
     monkeypatch.setattr(ignored_messages, "find_ignored", endless)
-    monkeypatch.setattr(obsolete_proof, "_LONGEST_TURN_SECONDS", 0.1)
+    monkeypatch.setattr(counted_work, "BACKSTOP_MARGIN_SECONDS", 0)
+    monkeypatch.setattr(obsolete_proof, "_LONGEST_TURN_WORK", 0.01)
     workers = worker_processes()
-    result, _, work = chatter(zones, deadline=Deadline(30))
+    with recording_backstops() as overdue:
+        result, _, work = chatter(zones, deadline=Deadline(30))
     assert result.holds
-    assert work > 0
+    assert work == 0.01
+    assert obsolete_proof.OBSOLETE_MESSAGES in [allowance.purpose for allowance in overdue]
     assert worker_processes() == workers
+
+
+@pytest.mark.parametrize("zones", [True, False])
+def test_a_slow_machine_drops_the_same_messages(delay_obsolete, monkeypatch, zones):
+    delay_obsolete(10)
+    usual, _, usual_work = chatter(zones)
+    set_clock_speed(monkeypatch, FAST)
+    result, _, work = chatter(zones)
+    assert (result.figures.states, work) == (usual.figures.states, usual_work)
+    assert any("skipping ignored messages" in verdict.scope for verdict in result.verdicts)

@@ -115,6 +115,11 @@ class NodeMeter:
             spend(DIAGRAM_NODE, max(nodes - self._charged, 0))
             self._charged = nodes
 
+    @property
+    def nodes(self) -> int:
+        """The number of nodes in the manager, right after ``charge``. It is exact if the work is counted."""
+        return self._charged if is_metered() else self._manager.approx_num_inner_nodes()
+
     def free_unused_nodes(self) -> None:
         self._charged -= self._manager.gc()
 

@@ -140,18 +140,15 @@ class Variables:
 
     def begin_task(self) -> None:
         """Allow ``NODES_PER_TASK`` more nodes."""
-        if self.manager.approx_num_inner_nodes() > NODES_PER_TASK // 4:
+        if self.manager.num_inner_nodes() > NODES_PER_TASK // 4:
             self._meter.free_unused_nodes()
-        self._node_limit = self.manager.approx_num_inner_nodes() + NODES_PER_TASK
+        self._node_limit = self.manager.num_inner_nodes() + NODES_PER_TASK
 
     def check_effort(self, *operands: Bdd) -> None:
         """Check the deadline. Raise ``MemoryError`` if the task has used up its nodes, or an operation might."""
         self._meter.charge()
         check_deadlines()
-        if (
-            self.manager.approx_num_inner_nodes() > self._node_limit
-            or prod(map(Bdd.node_count, operands)) > MAX_PRODUCT
-        ):
+        if self._meter.nodes > self._node_limit or prod(map(Bdd.node_count, operands)) > MAX_PRODUCT:
             raise MemoryError("the decision diagrams grow too large")
 
     def fresh(self, count: int, link: int | None = None) -> list[Bdd]:

@@ -1,10 +1,14 @@
-"""Runs the proof of ignored messages in turns, if a request can do without these messages."""
+"""Runs the proof of ignored messages in turns, if a request can do without these messages.
+
+An operation on diagrams cannot pause. Counts of nodes bound it (``engines/confluence/variables.py``): beyond them, the
+proof fails at the same point on every machine.
+"""
 
 from collections.abc import Generator, Iterator
 from contextlib import suppress
 from math import inf
 
-from conclave.base.deadline import Deadline, OutOfTime, deadline_scope, interruptible
+from conclave.base.deadline import OutOfTime, check_deadlines, deadline_scope, interruptible
 from conclave.base.stopwatch import REDUCTIONS, activity
 from conclave.base.thresholds import threshold
 from conclave.base.work import Allowance, is_metered, spending
@@ -34,7 +38,8 @@ _MANY_LINKS = 7
 ``tests/durations/elections/prevote.py n=3``, but no time. Above 20, five nodes would keep them, too."""
 
 _TURN_WORK = 0.02
-_LONGEST_TURN_SECONDS = 5.0
+_LONGEST_TURN_WORK = 1.8
+"""The price of a full table of nodes. It sets the backstop of a turn."""
 _COST_FACTOR = 3
 """The proof takes so many times the price of its nodes, since its operations are large and miss the caches."""
 _METERED_WORK = budgets.WIDENING_WORK / 2
@@ -50,6 +55,7 @@ class ObsoleteProof:
         self._account = request.tactics.budget.proofs
         self._request = request
         self._turns = _turns_apart(request, system, wants_idle)
+        self._has_begun = False
         self._advance_payment = _COST_FACTOR * _METERED_WORK if is_metered() else 0.0
 
     @activity(REDUCTIONS)
@@ -68,17 +74,18 @@ class ObsoleteProof:
         return None
 
     def _next_turn(self, is_limited: bool) -> tuple[float, Links | None]:
-        """Give the proof up if one operation, which cannot pause, holds up the search for too long."""
-        patience = Deadline(
-            max(_LONGEST_TURN_SECONDS, PROOF_SHARE * self._request.deadline.elapsed) if is_limited else None
-        )
-        try:
-            with deadline_scope(patience):
-                return next(self._turns, (0.0, ()))
-        except OutOfTime:
-            if not patience.is_over:
-                raise
-            return patience.elapsed, ()  # as a debt, so that a search with other sizes does not try again at once
+        """Give the proof up if a turn reaches its backstop, or takes much of what is left of ``--seconds``."""
+        if not is_limited or not self._has_begun:  # the first turn forks, and the fork would keep its allowance
+            self._has_begun = True
+            return next(self._turns, (0.0, ()))
+
+        remaining = self._request.deadline.remaining
+        time_limit = None if remaining is None else PROOF_SHARE * remaining
+        backstop = Allowance(_LONGEST_TURN_WORK, OBSOLETE_MESSAGES, units=())
+        with spending(backstop, time_limit) as patience, suppress(OutOfTime), deadline_scope(patience):
+            return next(self._turns, (0.0, ()))
+        check_deadlines()  # raises unless only the turn has run out of time
+        return _LONGEST_TURN_WORK, ()  # as a debt, so that a search with other sizes does not try again at once
 
     def close(self) -> None:
         """End its process, and free its diagrams."""
@@ -109,7 +116,8 @@ def _turns_apart(request: Request, system: TransitionSystem, wants_idle: bool) -
 
 
 def _in_turns(proof: Iterator[IgnoredMessages | None]) -> Iterator[tuple[float, Links | None]]:
-    """Yield the work of each turn, and with the last one the result."""
+    """Yield the work of each turn, and with the last one the result. The first turn is empty."""
+    yield 0.0, None
     found = []
     while True:
         turn = Allowance(inf)
