@@ -16,6 +16,7 @@ from conclave.base.deadline import Cause, OutOfTime
 from conclave.base.extras import extra
 from conclave.base.numerals import plural
 from conclave.base.text import Text
+from conclave.base.work import unmetered
 from conclave.checking.asking.unknown import SMALLER, WILL_NOT_FIT, remedy_for, stop_with_remedy
 from conclave.engines.search.exploration import Exploration
 from conclave.explaining.hints.lints import lint_model, reading_notes
@@ -151,6 +152,7 @@ def verdict_builder_for(exploration: Exploration) -> VerdictBuilder:
     return VerdictBuilder(EXPLORER, exploration.model, extent, finds_shortest=not exploration.system.skips_states)
 
 
+@unmetered()  # the slices of a search, which end by the clock, decide how often a violation is replayed
 def violation_verdict(exploration: Exploration, k: int) -> Verdict:
     """Replay the path to the first state that violates the k-th property, and return its verdict."""
     from conclave.checking.asking.spurious import unless_spurious

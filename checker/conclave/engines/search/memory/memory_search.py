@@ -185,6 +185,7 @@ class MemorySearch(RandomAccessSearch):
         if for_graph and free_address_space() is None:  # otherwise address space is scarce
             with suppress(MemoryError):
                 self.log = EdgeLog(self.shards, self.limit)
+        self._had_log_at_milestone = self.log is not None and transition_words > 0
 
     # Progress
 
@@ -501,13 +502,15 @@ class MemorySearch(RandomAccessSearch):
         is_early = before < threshold(SLEEP_SETS_AFTER, low=0)
         # Skipping edges saves less than the log does, which spares the graph a second expansion.
         # Sleep sets change where rounds end, and within a round, the clock and the threads decide where it pauses.
-        if self._footprints is not None and not is_early and self.log is None and self._has_ended_round():
+        # They also decide when a full log is dropped, so that counts only from the next milestone on.
+        is_logged = self.log is not None or self._had_log_at_milestone
+        if self._footprints is not None and not is_early and not is_logged and self._has_ended_round():
             self._enable_sleep_sets(self._footprints())
 
         # The kernels count transitions, so the measured rate turns the time into a budget.
         budget = before + threshold(max(1000, int(self._rate * min(_SLICE, end - start))), low=100)
         budget = min(budget, self._milestone)
-        awaits_sleep_sets = self._footprints is not None and (is_early or self.log is None)
+        awaits_sleep_sets = self._footprints is not None and (is_early or not is_logged)
         self.control.budget = min(budget, SLEEP_SETS_AFTER) if awaits_sleep_sets else budget
         reason = self._run_kernels()
         if reason == structs.PAUSED:
@@ -532,6 +535,7 @@ class MemorySearch(RandomAccessSearch):
         spend(SUCCESSOR_WORD, (self.transitions - self._charged) * self.transition_words)
         self._charged = self.transitions
         self._milestone = int(_MILESTONE_GROWTH * self.transitions) + 1
+        self._had_log_at_milestone = self.log is not None
         self.is_between_milestones = False
 
     def _continue_maintenance(self, task: Maintenance, end: float) -> None:
