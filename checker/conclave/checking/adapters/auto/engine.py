@@ -33,9 +33,9 @@ from conclave.semantics.results.engine_names import AUTO, EXPLORER
 from conclave.semantics.results.verdict import Run, Stop
 
 SOLVER_SECONDS = 60.0
-"""The default time limit of the solvers if the model has too many initial states for the explorer.
+"""The default of ``--seconds`` if the model has too many initial states for the explorer.
 
-They may never end by themselves. The value is what a user will wait for, and no benchmark depends on it.
+The solvers may never end by themselves. The value is what a user will wait for, and no benchmark depends on it.
 """
 _MIN_BYTES = 1 << 30
 """With less memory, the explorer needs all of it. No benchmark runs with so little."""
@@ -104,7 +104,8 @@ def _check_with_solvers(request: Request) -> Run:
     remedy = "; choose smaller parameters"
     if not time_method(request).has_fallback:  # the solvers would need ticks
         return all_unknown(request, AUTO, Stop(Cause.UNSUPPORTED, TOO_MANY_INITIAL + remedy))
-    if request.deadline.seconds is None:
+    has_default_limit = request.deadline.seconds is None
+    if has_default_limit:
         from conclave.checking.adapters.symbolic.query import compile_query
 
         compile_query(request, BOUNDED)  # fail early if compiling would take minutes
@@ -113,4 +114,7 @@ def _check_with_solvers(request: Request) -> Run:
     result = with_skipped_properties(request, BOUNDED, result)
     if not any(verdict.cause for verdict in result.verdicts):
         remedy = ""
-    return replace(result, notes=(*result.notes, f"{BOUNDED} and {INDUCTION} worked alone: {TOO_MANY_INITIAL}{remedy}"))
+    is_late = request.deadline.is_over or any(verdict.cause is Cause.TIME for verdict in result.verdicts)
+    limit = f", with the default limit of --seconds {SOLVER_SECONDS:.0f}" if has_default_limit and is_late else ""
+    note = f"{BOUNDED} and {INDUCTION} worked alone{limit}: {TOO_MANY_INITIAL}{remedy}"
+    return replace(result, notes=(*result.notes, note))

@@ -21,6 +21,7 @@ from conclave.base.deadline import POLL_SECONDS, Cause, Deadline, GaveUp, OutOfT
 from conclave.base.errors import InternalError, ModelMistake, UsageError
 from conclave.base.scheduler import Scheduler, Task
 from conclave.base.thresholds import has_low_thresholds, threshold
+from conclave.base.work import unmetered
 from conclave.checking.adapters.auto.answers import PortfolioAnswers
 from conclave.checking.adapters.auto.policy import Entrant, PortfolioPolicy, SearchState
 from conclave.checking.adapters.auto.stopping import StopPolicy
@@ -139,6 +140,7 @@ class Portfolio:
             policy.undecided -= {*progress.violated, *progress.left_out}
             self._progress = progress
 
+        self._stop_policy.note_progress(progress)
         forecast = self._progress.expected_seconds if self._progress.will_fit else math.inf
         policy.take_forecast(forecast, self._deadline.elapsed, self._progress.concurrency)
 
@@ -287,9 +289,10 @@ class Portfolio:
     # The results.
 
     def _forward(self, progress: Progress) -> None:
-        self._answers.replay()
-        if self._has_workers:
-            self._answers.share_counterexamples(self._policy)
+        with unmetered():  # this is no work of the explorer, and comes whenever another engine has answered
+            self._answers.replay()
+            if self._has_workers:
+                self._answers.share_counterexamples(self._policy)
         violated = tuple(dict.fromkeys([*self._progress.violated, *self._answers.violated]))
         self._request.report_progress(replace(progress, violated=violated))
 
