@@ -10,6 +10,7 @@ from conclave.engines.search.memory.memory_search import MemorySearch
 from conclave.semantics.requests.progress import Progress
 from conclave.systems.actors import checking as actors
 from conclave.systems.actors import endless as endless_actors
+from tests.fast_clock import FAST, set_clock_speed
 
 pytestmark = pytest.mark.usefixtures("short_audit")
 
@@ -39,7 +40,7 @@ class Counting(Actor):
 @pytest.fixture(autouse=True)
 def few_runs(monkeypatch):
     monkeypatch.setattr(endless_actors, "_BATCHES", ((2, 20), (1, 300)))
-    monkeypatch.setattr(endless_actors, "_BATCH_SECONDS", 600)
+    monkeypatch.setattr(endless_actors, "_BATCH_WORK", 600)
 
 
 @pytest.mark.middle
@@ -63,7 +64,7 @@ def test_a_long_search_is_stopped_only_if_a_number_grows_to_the_end(monkeypatch,
 
     search = actors.ActorCheck._search
     monkeypatch.setattr(actors.ActorCheck, "_search", slow_search)
-    monkeypatch.setattr(endless_actors, "_PATIENCE_SECONDS", 0)
+    monkeypatch.setattr(endless_actors, "_PATIENCE_WORK", 1e-9)
     run = check(Counting, n=2, **given)
     verdict = run.verdict("uniqueness")
     assert (verdict.outcome.value, verdict.engine) == (outcome, engine)
@@ -75,6 +76,14 @@ def test_the_search_resumes_if_random_runs_find_nothing(monkeypatch):
     monkeypatch.setattr(endless_actors, "_BATCHES", ((1, 5),))
     verdict = check(Counting, n=2, late=9).violated["uniqueness"]
     assert (len(verdict.trace), verdict.engine) == (9, "explorer")
+
+
+@pytest.mark.parametrize(("batches", "engine"), [(((1, 5),), "explorer"), (((20, 60),), "simulate")])
+def test_a_slow_machine_finds_the_same_violation(monkeypatch, batches, engine):
+    monkeypatch.setattr(endless_actors, "_search_until_endless", lambda request, search: (stopped(request), "grows"))
+    monkeypatch.setattr(endless_actors, "_BATCHES", batches)
+    set_clock_speed(monkeypatch, FAST)
+    assert check(Counting, n=2, late=9).violated["uniqueness"].engine == engine
 
 
 def stopped(request):

@@ -165,7 +165,7 @@ def main(self):
 def test_a_long_search_stops_once_it_has_refuted_all_that_was_asked(tmp_path, monkeypatch):
     monkeypatch.setattr(checking, "_FINISHING_TURNS", 0)
     monkeypatch.setattr(checking, "_SHORTENING_TURNS", 600)
-    monkeypatch.setattr(endless, "_PATIENCE_SECONDS", 600)
+    monkeypatch.setattr(endless, "_PATIENCE_WORK", 600)
     result = check(program(tmp_path, DRAWING), n=5, properties="uniqueness", seconds=600)
     assert result.violated["uniqueness"].engine == "explorer"
     assert result.verdict("no model error").cause is Cause.NOT_NEEDED

@@ -1,4 +1,7 @@
-"""The default for actors: a search of all states, and random runs if the states do not end."""
+"""The default for actors: a search of all states, and random runs if the states do not end.
+
+Without a time limit, each phase ends by counted work (``base/work.py``). A step takes two or three times its price.
+"""
 
 from __future__ import annotations
 
@@ -6,8 +9,9 @@ from collections.abc import Callable
 from dataclasses import replace
 from typing import Any, cast
 
-from conclave.base.deadline import Cause, Deadline
+from conclave.base.deadline import Cause
 from conclave.base.numerals import plural
+from conclave.base.work import SNAPSHOT_VALUE, Allowance, spending
 from conclave.language.data.sizes import INITIAL_SIZE, resized, size_overrides
 from conclave.language.network import ANY
 from conclave.semantics.requests.progress import Progress
@@ -21,14 +25,14 @@ from conclave.systems.actors.model import ActorSystem
 from conclave.systems.actors.sandbox import Retuned
 from conclave.systems.actors.tables import TABLES
 
-_PATIENCE_SECONDS = 6.0
-"""A search that takes longer, or a quarter of its time limit, is tested for endless growth, then ever more rarely."""
+_PATIENCE_WORK = 3.0
+"""A search that needs more, or a quarter of its time limit, is tested for endless growth, then ever more rarely."""
 _BATCHES = ((1000, 200), (5, 1000))
 """Numbers of runs and their lengths. Long runs are costly, since each new state of an actor repeats its history."""
-_BATCH_SECONDS = 20.0
+_BATCH_WORK = 8.0
 _CAPACITY = 64
-_RESUMED_SECONDS = 40.0
-"""Without a time limit, a search whose states do not end goes on for this long after the random runs."""
+_RESUMED_WORK = 16.0
+"""Without a time limit, a search whose states do not end gets this after the random runs."""
 _CUT_SHORT = (Cause.TIME, Cause.MEMORY, Cause.NOT_NEEDED)
 
 _Search = Callable[[Request, str], Run]
@@ -42,14 +46,18 @@ def search_or_simulate(request: Request, search: _Search, has_live_runs: bool) -
     if _is_open(result) and is_endless and not has_live_runs:
         result, notes = _with_random_runs(request, result, search)
     if growth and _is_open(result):  # a narrow path to a violation escapes random runs
-        deadline = request.deadline
-        if not deadline.seconds:
-            deadline = replace(deadline, seconds=deadline.elapsed + _RESUMED_SECONDS)
-        result = search(request.until(deadline), EXPLORER)
+        result = search(request, EXPLORER) if request.deadline.seconds else _resume_within_budget(request, search)
 
     if growth:
         result = withheld(result, Stop(Cause.UNBOUNDED, growth), lambda verdict: verdict.cause in _CUT_SHORT)
     return replace(result, notes=(*result.notes, *notes))
+
+
+def _resume_within_budget(request: Request, search: _Search) -> Run:
+    outer = request.deadline
+    with spending(Allowance(_RESUMED_WORK, "the search of states that do not end")) as budget:
+        deadline = replace(outer, is_needless=lambda: budget.is_over or outer.is_needless())
+        return search(request.until(deadline).with_resources(threads=1), EXPLORER)  # threads would change the count
 
 
 def _is_open(result: Run) -> bool:
@@ -62,13 +70,21 @@ def _search_until_endless(request: Request, search: _Search) -> tuple[Run, str]:
     deadline = replace(request.deadline)
     growth = ""
     is_testable = not model._constants.has_bound and not request.options.get("exhaustive")
-    patience = min(_PATIENCE_SECONDS, (deadline.seconds or float("inf")) / 4)
+    account = request.tactics.budget.proofs
+    earlier_work = SNAPSHOT_VALUE.seconds(model._tables.behavior.work) + account.earned
+    patience = 1.0
+
+    def used() -> float:
+        """Return a multiple of the first patience."""
+        work = SNAPSHOT_VALUE.seconds(model._tables.behavior.work) + account.earned - earlier_work
+        share_of_time = deadline.elapsed / deadline.seconds if deadline.seconds else 0.0
+        return max(work / _PATIENCE_WORK, 4 * share_of_time)
 
     def on_progress(progress: Progress) -> None:
         nonlocal growth, patience
-        if is_testable and not growth and progress.states and deadline.elapsed >= patience:
+        if is_testable and not growth and progress.states and used() >= patience:
             growth = probe_growth(model._tables.behavior, is_endless=True, until=request.deadline)
-            patience = 3 * deadline.elapsed
+            patience = 3 * used()
         deadline.is_cancelled = bool(growth) or request.deadline.is_cancelled
         if request.listener.on_progress is not None:
             request.listener.on_progress(progress)
@@ -86,11 +102,10 @@ def _with_random_runs(request: Request, result: Run, search: _Search) -> tuple[R
 
     for runs, steps in _BATCHES:
         remaining = request.deadline.remaining
-        seconds = _BATCH_SECONDS
-        if remaining is not None:  # half of the time stays for what follows
-            seconds = min(seconds, remaining / 2)
-        batch = request.until(Deadline(seconds)).with_options({"runs": runs, "steps": steps})
-        random = simulate(batch.with_listener(on_partial_result=None), model, search)
+        time_limit = None if remaining is None else remaining / 2  # half of the time stays for what follows
+        with spending(Allowance(_BATCH_WORK, "a batch of random runs"), time_limit) as deadline:
+            batch = request.until(deadline).with_options({"runs": runs, "steps": steps}).with_resources(threads=1)
+            random = simulate(batch.with_listener(on_partial_result=None), model, search)
 
         found = [verdict for verdict in random.verdicts if verdict.trace is not None and verdict.property in unknown]
         result = replace(merge(result, found), interrupted=random.interrupted)
