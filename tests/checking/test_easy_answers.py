@@ -2,8 +2,10 @@
 
 import pytest
 
-from conclave import Among, Election, Instant, Map, Param, Range, check, rule, timeout
+from conclave import Among, Election, Instant, Map, Param, Range, check, initial, rule, timeout
 from conclave.checking import budgets
+from conclave.checking.decision import decide
+from conclave.checking.further import initial_goals
 from conclave.checking.run_engine import run_engine
 from conclave.checking.scopes.until_goal import SOME_UNTIL_GOAL
 from conclave.checking.time_method import time_method
@@ -11,6 +13,7 @@ from conclave.refuting.first_runs.first_runs import take_first_runs
 from conclave.refuting.first_runs.orderly import OrderlyRun
 from conclave.refuting.walks.stepper import LOOK_UP
 from conclave.semantics.requests.request import Request
+from tests.fast_clock import FAST, set_clock_speed
 
 
 class Slip(Election):
@@ -62,6 +65,22 @@ def test_a_goal_of_all_initial_states_needs_no_search(always):
     verdict = result.verdict("termination")
     assert result.verdict("uniqueness").sign == "?"
     assert verdict.is_proof == verdict.is_met_initially == always
+
+
+class BusyAtFirst(Busy):
+    @initial
+    def has_leader(self):
+        return any(self.leads[i] for i in self.Node)
+
+
+@pytest.mark.parametrize(("work", "is_proved"), [(1.0, True), (1e-6, False)])
+def test_work_and_not_time_limits_the_test_of_initial_states(monkeypatch, work, is_proved):
+    request = Request(BusyAtFirst(n=3), max_states=100)
+    result = run_engine(request)
+    set_clock_speed(monkeypatch, FAST)
+    monkeypatch.setattr(initial_goals, "_WORK", work)
+    decided = decide(result, initial_goals.initial_goals(request, result))
+    assert decided.verdict("termination").is_proof == is_proved
 
 
 class Coarse(Election):

@@ -23,6 +23,7 @@ from conclave.models.bully import Bully
 from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome
+from tests.fast_clock import FAST, set_clock_speed
 from tests.random_cases import large
 
 
@@ -133,10 +134,16 @@ def test_a_suite_expects_its_verdicts(tmp_path, capsys) -> None:
 
 
 def test_a_probe_for_full_links_stops_during_a_step(monkeypatch) -> None:
-    monkeypatch.setattr(prover, "PROBE_SECONDS", 0)
+    monkeypatch.setattr(prover, "PROBE_ALLOWANCE", 0)
     run = run_of(piling({"capacity": 11}, "self.sent > 11")())
     assert run.verdict("few").outcome is Outcome.HOLDS
     assert run.verdict("no model error").reason == prover.FULL_LINK
+
+
+def test_a_slow_machine_ends_the_probe_for_full_links(monkeypatch) -> None:
+    set_clock_speed(monkeypatch, FAST)
+    run = run_of(piling({"capacity": 11}, "self.sent > 11")())
+    assert run.verdict("no model error").outcome is Outcome.HOLDS  # it sends at most 11 messages
 
 
 def test_the_time_limit_interrupts_a_bdd_operation(monkeypatch) -> None:

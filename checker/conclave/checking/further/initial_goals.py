@@ -4,8 +4,9 @@ from collections.abc import Iterator
 from contextlib import suppress
 from itertools import islice
 
-from conclave.base.deadline import Deadline, GaveUp, interruptible
+from conclave.base.deadline import GaveUp, interruptible
 from conclave.base.errors import ConclaveError
+from conclave.base.work import Allowance, spending
 from conclave.checking.evidence import Evidence, Widened
 from conclave.engines.counterexamples.confirm import Observer
 from conclave.engines.liveness.graph.valuation import met_goal
@@ -19,13 +20,14 @@ from conclave.semantics.results.verdict import Outcome, Run, VerdictBuilder, met
 
 _MAX_INITIAL_STATES = 5_000
 """The interpreter reads so many in a fraction of a second."""
-_SECONDS = 1.0
+_WORK = 2.0
 """The time of the check is mostly over, and initial conditions may reject many states."""
 
 
 def initial_goals(request: Request, result: Run) -> list[Evidence]:
     """Return the vacuous proofs of properties that the searches have left unknown."""
-    with suppress(ConclaveError, GaveUp), interruptible(Deadline(_SECONDS)):
+    allowance = Allowance(_WORK, "the test of the initial states")
+    with spending(allowance) as deadline, suppress(ConclaveError, GaveUp), interruptible(deadline):
         return list(_proofs(request, result))
     return []
 

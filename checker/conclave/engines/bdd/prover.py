@@ -19,9 +19,9 @@ from typing import Any
 
 from oxidd.bcdd import BCDDFunction as Bdd
 
-from conclave.base.deadline import Deadline, GaveUp, check_deadlines, deadline_scope
+from conclave.base.deadline import GaveUp, check_deadlines, deadline_scope
 from conclave.base.waiting import iterate_in_thread
-from conclave.base.work import DIAGRAM_NODE, count_until_spent, spend
+from conclave.base.work import DIAGRAM_NODE, Allowance, count_until_spent, spend, spending
 from conclave.engines.bdd.diagrams import BYTES_PER_NODE
 from conclave.engines.bdd.encoding import EncodedStep, Encoding
 from conclave.engines.bdd.proof import Argument, Proof, Rank
@@ -47,8 +47,8 @@ LOSSY_DELAY = 300_000_000
 """Work by which lossy sets fall behind plain sets once they can prove less."""
 PROBE_WORK = 15_000_000
 PROBE_NODES = 1 << 22
-PROBE_SECONDS = 8.0
-"""Limits for the exact encoding when it only probes whether a link can be full."""
+PROBE_ALLOWANCE = 3.0
+"""Limits for the exact encoding when it only probes whether a link can be full. The last is in nominal seconds."""
 EXACT_SHARE = 4
 """The set abstractions get this many times the work of the exact encoding."""
 VIEWS_SHARE = 8
@@ -373,10 +373,11 @@ class BddProver:
         return all(self.reasons.get(name) == FULL_LINK for name in self._undecided(task))
 
     def _probe(self, task: _ScheduledAttempt) -> list[Proved | Refuted]:
-        """Run an attempt under a short deadline, since work is counted between steps and one may take minutes."""
+        """Run an attempt within an allowance, since its own ``work`` grows between steps, and one may take minutes."""
         results: list[Proved | Refuted] = []
+        allowance = Allowance(PROBE_ALLOWANCE, "the search for a full link")
         try:
-            with deadline_scope(Deadline(PROBE_SECONDS)):
+            with spending(allowance) as deadline, deadline_scope(deadline):
                 while not results and self._undecided(task):
                     results += iterate_in_thread(self._run_slice(task))
         except GaveUp:

@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, Any
 
 from conclave.base.deadline import check_deadlines
 from conclave.base.errors import ModelFault, UsageError
+from conclave.base.work import INTERPRETED_STEP, spend
 from conclave.language.classes.binding import BoundModel
 from conclave.language.data import types
 from conclave.language.data.domains import Domain
@@ -66,6 +67,7 @@ class ModelState(BoundModel):
         if not self.initial_names:
             return True
 
+        spend(INTERPRETED_STEP)
         check_deadlines()
         saved = self._state
         self.load(state)

@@ -1,14 +1,15 @@
 """Explicit-state searches of the smallest instances: they test a proof for every n, and refute what has none.
 
-The explorer checks the model with one to four nodes, under a small limit of states or time. A violation in any
+The explorer checks the model with one to four nodes, under a small limit of states or work. A violation in any
 instance refutes the claim about every n, and the smallest such instance is shown. Finding none proves nothing.
 """
 
 from collections.abc import Sequence
 from dataclasses import replace
 
-from conclave.base.deadline import Cause, Deadline, GaveUp
+from conclave.base.deadline import Cause, GaveUp
 from conclave.base.errors import ConclaveError, ModelMistake
+from conclave.base.work import Allowance, spending
 from conclave.checking.beyond.revision import revise_beyond_horizon
 from conclave.checking.dispatch import dispatch
 from conclave.language.data.variant import copy_model
@@ -28,9 +29,9 @@ FIRST_SIZES = (1, 2)
 """These instances are searched before a proof is tried, since they take less time than a proof that fails.
 A third node would add the time for compiling and searching it to every proof."""
 
-SECONDS_PER_INSTANCE = 0.5
-"""Limit of a search that tests a proof. Every proof may wait this long for each size. With less, compiling the model
-uses it up, and nothing is tested."""
+WORK_PER_INSTANCE = 0.5
+"""Nominal seconds for a search that tests a proof. Every proof may wait this long for each size. With less, compiling
+the model uses it up, and nothing is tested."""
 
 MAX_STATES = 20_000
 """Limit of a search for a counterexample. Once an instance exceeds it, larger ones are not tried. With less,
@@ -145,8 +146,8 @@ def _violated(model: Model, names: Sequence[str]) -> Sequence[str]:
     The search observes its own deadline. No alarm is set, because the caller continues afterwards.
     """
     try:
-        request = Request(model, properties=names, deadline=Deadline(SECONDS_PER_INSTANCE), threads=1)
-        return [*dispatch(request, EXPLORER).refuted]
+        with spending(Allowance(WORK_PER_INSTANCE, "the test of a proof with few nodes")) as deadline:
+            return [*dispatch(Request(model, properties=names, deadline=deadline, threads=1), EXPLORER).refuted]
     except GaveUp:
         return []
     except ModelMistake:
