@@ -1,4 +1,4 @@
-"""What nobody has asked for ends with every engine: by its count of work, or else by the backstop, with a note."""
+"""What nobody has asked for ends with every engine: by its count of work, or else by the backstop."""
 
 import json
 import time
@@ -7,20 +7,26 @@ from pathlib import Path
 
 import pytest
 
+from conclave import Election, Map, rule
 from conclave.base import work
 from conclave.base.deadline import OutOfTime, check_deadlines, deadline_scope
 from conclave.base.work import DIAGRAM_NODE, SOLVER_STEP, Allowance, recording_backstops, spend, spending
 from conclave.base.worker_iterator import iterate_in_worker
 from conclave.checking import budgets
+from conclave.checking.adapters.every_n.small_instances import small_violations
 from conclave.checking.engine import engines
+from conclave.checking.run_engine import run_engine
 from conclave.checking.scopes import wider_limits
 from conclave.command.common import EXIT_OK
 from conclave.command.main import main
 from conclave.engines.bdd.discharge import discharge
 from conclave.engines.smt.limits import Limits
 from conclave.engines.smt.script import Obligation
+from conclave.semantics.requests.request import Request
 from conclave.semantics.requests.widening import WIDENING_SECONDS
 from conclave.semantics.results.engine_names import EVERY_N, SIMULATE
+from tests.checking.timing.counting_standby import standby
+from tests.fast_clock import FAST, set_clock_speed
 
 FENCING = """
 from conclave import Election, Map, Range, Var, rule, within
@@ -122,12 +128,48 @@ def uncounted_widening(monkeypatch):
 
 
 def test_a_result_says_that_the_backstop_has_struck(uncounted_widening, capsys):
-    assert run("bdd") == EXIT_OK
-    assert sum(BACKSTOP in note for note in json.loads(capsys.readouterr().out)["notes"]) == 1
+    assert run("bdd") != EXIT_OK
+    result = json.loads(capsys.readouterr().out)
+    assert sum(BACKSTOP in note for note in result["notes"]) == 1
+    verdict = result["properties"]["uniqueness"]
+    assert (verdict["verdict"], verdict["cause"]) == ("unknown", "time")
+    assert BACKSTOP in verdict["reason"] and "--wider 4" in verdict["reason"]
+
+
+@pytest.mark.parametrize("threads", [1, 2])
+def test_the_backstop_of_a_silent_link_leaves_no_proof_within_a_stall(threads, monkeypatch):
+    def verdict(**parameters):
+        model = standby("up", "alone", 6, 100)(**parameters)
+        return run_engine(Request(model, properties=["uniqueness"], threads=threads, is_single=True), "auto").verdict(
+            "uniqueness"
+        )
+
+    monkeypatch.setattr(wider_limits, "FACTORS", ())
+    monkeypatch.setenv(WIDENING_SECONDS, "60")
+    assert verdict().sign == "✗"
+    monkeypatch.setattr(Allowance, "is_overdue", lambda allowance: "silent link" in allowance.purpose)
+    assert verdict().reason.startswith("no violation for stalls up to 200, but the search with a silent link stopped")
+    assert verdict(longest_stall=200).sign == "✓"
+
+
+class AllLead(Election):
+    leads = Map(Election.Node, bool)
+
+    @rule(i=Election.Node)
+    def lead(self, i):
+        self.leads[i] = True
+
+    def is_leader(self, i):
+        return self.leads[i]
+
+
+def test_a_slow_machine_finds_the_violation_of_a_small_instance(monkeypatch):
+    set_clock_speed(monkeypatch, FAST)
+    assert small_violations(AllLead(n=9), ["uniqueness"], sizes=(1, 2)) == {"uniqueness": 2}
 
 
 def test_a_suite_says_that_the_backstop_has_struck(uncounted_widening, capsys):
-    assert check_suite("bdd") == EXIT_OK
+    assert check_suite("bdd") != EXIT_OK
     assert BACKSTOP in capsys.readouterr().out
 
 

@@ -31,6 +31,7 @@ If clocks drift, ``drift/`` takes several copies of the model through steps 2 to
 What nobody has asked for has a limit in ``budgets.py``. Give a new search ``max_states``, or run it within
 ``spending`` (``base/work.py``). Either ends it at the same state on every machine, and with any number of threads.
 An allowance also has a backstop by the clock, and ``asking/backstops.py`` adds a note if that is reached.
+A ◐ that such a search could have changed is then *unknown*.
 
 With a time limit, a slow machine may say *unknown* where a fast one has a verdict. Its speed has further effects:
 
@@ -39,8 +40,7 @@ With a time limit, a slow machine may say *unknown* where a fast one has a verdi
 * It decides which verdicts a check has when it stops after a violation.
 * It decides whether ``conclave settings`` finds a formula for the failover, and which samples are too slow.
 * If Z3 does not confirm a proof of ``bdd`` in time, the verdict is *holds*, "not wholly confirmed".
-* It decides which engine answers first, and how far proofs are tested in small instances
-  (``adapters/every_n/small_instances.py``).
+* It decides which engine answers first, and what the others achieve in the processor time that ``auto`` gives them.
 * It decides which process takes a shared query. Z3's step count depends on earlier queries, so a query near its limit
   may succeed in one run only.
 """

@@ -280,7 +280,7 @@ def only_runs(evidence: Iterable[Evidence]) -> Iterator[Evidence]:
                 yield piece
             case SimplerRun(verdict) if not verdict.is_proof:
                 yield piece
-            case CutShort() | str():
+            case CutShort() | Doubt() | str():
                 yield piece
             case _:
                 raise InternalError(f"a search for counterexamples has returned a {type(piece).__name__}")

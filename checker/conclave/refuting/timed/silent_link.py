@@ -11,6 +11,7 @@ from functools import partial
 from conclave.base.deadline import Cause, GaveUp, interruptible
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.work import Allowance, spending
+from conclave.checking.asking.backstops import doubts_after, with_backstop_notes
 from conclave.checking.asking.follow_up import follow_up, widening_work, with_limits_of
 from conclave.checking.asking.search import Check, search
 from conclave.checking.evidence import Carries, CutShort, Evidence, RelatedAnswer
@@ -20,6 +21,7 @@ from conclave.language.properties import Scope
 from conclave.language.timeouts.parameters import SLOW_LINKS
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.cutoffs import CutoffKind
+from conclave.semantics.results.notes import BackstopNote
 from conclave.semantics.results.outage import TIME_LIMIT
 from conclave.semantics.results.verdict import Run
 
@@ -34,7 +36,9 @@ def silent_link(check: Check) -> Iterator[Evidence]:
     try:
         with suppress(ModelMistake, UsageError):  # a model need not accept these parameters
             if question := _question(check):
-                yield from _refutations(check, check.background.search(question, partial(_search_within_budget, check)))
+                found = check.background.search(question, partial(_search_within_budget, check))
+                yield from _refutations(check, found)
+                yield from _doubts(check, question, found)
     except GaveUp as problem:
         yield CutShort(problem.cause is Cause.INTERRUPT)
 
@@ -58,9 +62,20 @@ def _question(check: Check) -> Request | None:
 
 
 def _search_within_budget(check: Check, question: Request, engine: str) -> Run:
-    allowance = Allowance(widening_work(check.request), "the search with a silent link")
-    with spending(allowance, question.deadline.remaining) as deadline:
-        return search(check.ask, question.until(deadline), engine)
+    """The result names a backstop itself, since it may come from another process."""
+
+    def within_budget() -> Run:
+        allowance = Allowance(widening_work(check.request), "the search with a silent link")
+        with spending(allowance, question.deadline.remaining) as deadline:
+            return search(check.ask, question.until(deadline), engine)
+
+    return with_backstop_notes(within_budget)
+
+
+def _doubts(check: Check, question: Request, found: Run) -> Iterator[Evidence]:
+    if notes := [note for note in found.notes if isinstance(note, BackstopNote)]:
+        unfinished = {verdict.property for verdict in found.verdicts if not verdict.is_final} & {*question.properties}
+        yield from doubts_after(notes[-1], (proof for proof in check.proofs if proof.property in unfinished))
 
 
 def _refutations(check: Check, found: Run) -> Iterator[Evidence]:
