@@ -8,6 +8,7 @@ import pytest
 
 from conclave import check
 from conclave.base.deadline import Cause
+from conclave.base.work import Allowance
 from conclave.checking.loading.find_model import find_model
 from conclave.checking.sizes.sizing import fit_sizes
 from conclave.errors import ModelMistake
@@ -21,6 +22,7 @@ from conclave.systems.actors.steps import outcome_of
 from conclave.systems.programs import checking
 from conclave.systems.programs.live.run import LiveRun, Rules
 from conclave.systems.programs.live.swarm import Swarm
+from tests.fast_clock import FAST, set_clock_speed
 from tests.random_cases import large
 from tests.systems.programs.live_programs import COUNTING, UNREADABLE, heartbeats, program
 
@@ -100,7 +102,7 @@ def test_a_state_that_cannot_be_read_hides_no_violation(tmp_path, held):
 
 @pytest.mark.middle
 def test_a_state_that_cannot_be_read_is_unknown_with_its_variable_and_line(tmp_path, monkeypatch):
-    monkeypatch.setattr(checking, "RUN_SECONDS", 3)
+    monkeypatch.setattr(checking, "RUN_WORK", 3)
     path = program(tmp_path, COUNTING.format(held=UNREADABLE, rounds=200, leader=0))
     line = next(k for k, text in enumerate(path.read_text().splitlines(), 1) if "self.held" in text)
     verdict = check(path, n=1).verdict("uniqueness")
@@ -172,7 +174,7 @@ def test_a_long_search_stops_once_it_has_refuted_all_that_was_asked(tmp_path, mo
 
 
 def test_a_search_for_model_errors_alone_ends_after_a_violation(tmp_path, monkeypatch):
-    monkeypatch.setattr(checking, "RUN_SECONDS", 0)
+    monkeypatch.setattr(checking, "_TURNS_AFTER_FINDING", 0)
     result = check(program(tmp_path, DRAWING), n=3)
     assert list(result.violated) == ["uniqueness"]
     assert result.verdict("no model error").cause is Cause.NOT_NEEDED
@@ -180,9 +182,22 @@ def test_a_search_for_model_errors_alone_ends_after_a_violation(tmp_path, monkey
 
 @pytest.mark.parametrize("asked", [{"seconds": 600}, {"properties": ["uniqueness", "no model error"]}], ids=str)
 def test_a_search_for_model_errors_goes_on_if_the_user_asks(tmp_path, monkeypatch, asked):
-    monkeypatch.setattr(checking, "RUN_SECONDS", 0)
+    monkeypatch.setattr(checking, "_TURNS_AFTER_FINDING", 0)
     result = check(program(tmp_path, DRAWING), n=2, **asked)
     assert result.verdict("no model error").outcome is Outcome.HOLDS
+
+
+def test_a_slow_machine_takes_the_same_live_runs(tmp_path, monkeypatch):
+    def verdict(leader):
+        path = program(tmp_path, COUNTING.format(held=None, rounds=30, leader=leader))
+        return check(path, n=2, engine="simulate").verdict("uniqueness")
+
+    monkeypatch.setattr(checking, "RUN_WORK", 0.5)
+    usual = verdict(leader=0).reason
+    monkeypatch.setattr(Allowance, "is_overdue", lambda _: False)
+    set_clock_speed(monkeypatch, FAST)
+    assert verdict(leader=0).reason == usual
+    assert verdict(leader="self.me").outcome is Outcome.VIOLATED
 
 
 def test_the_changes_of_a_live_run_can_be_read_in_any_order(tmp_path):

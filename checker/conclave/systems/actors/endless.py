@@ -1,6 +1,6 @@
 """The default for actors: a search of all states, and random runs if the states do not end.
 
-Without a time limit, each phase ends by counted work (``base/work.py``). A step takes two or three times its price.
+Without a time limit, each phase ends by counted work (``base/work.py``).
 """
 
 from __future__ import annotations
@@ -29,9 +29,9 @@ _PATIENCE_WORK = 3.0
 """A search that needs more, or a quarter of its time limit, is tested for endless growth, then ever more rarely."""
 _BATCHES = ((1000, 200), (5, 1000))
 """Numbers of runs and their lengths. Long runs are costly, since each new state of an actor repeats its history."""
-_BATCH_WORK = 8.0
+_BATCH_WORK = 15.0
 _CAPACITY = 64
-_RESUMED_WORK = 16.0
+_RESUMED_WORK = 40.0
 """Without a time limit, a search whose states do not end gets this after the random runs."""
 _CUT_SHORT = (Cause.TIME, Cause.MEMORY, Cause.NOT_NEEDED)
 

@@ -14,7 +14,7 @@ import math
 import threading
 import time
 from collections.abc import Callable, Container, Iterable
-from contextlib import closing
+from contextlib import closing, nullcontext
 from dataclasses import replace
 from functools import cache
 
@@ -34,6 +34,7 @@ from conclave.base.errors import InternalError, ModelMistake
 from conclave.base.numerals import format_count, plural
 from conclave.base.scheduler import FIRST_TURN_SECONDS, Scheduler, Task
 from conclave.base.text import Text
+from conclave.base.work import Allowance, spending
 from conclave.base.worker import is_worker, wait_for_message
 from conclave.checking.asking.unknown import all_unknown
 from conclave.checking.cutoffs import cutoffs_of
@@ -75,15 +76,17 @@ from conclave.systems.programs.live.replay import Leaderless, LiveViolation, Rep
 from conclave.systems.programs.live.simulation import MAX_LENGTH, Tally
 from conclave.systems.programs.remarks import with_tiny_tick
 
-RUN_SECONDS = 20.0
-"""Without a time limit, live runs take this much processor time if nothing else can decide."""
+RUN_WORK = 20.0
+"""Without a time limit, live runs get so many nominal seconds if nothing else can decide."""
+_TURNS_AFTER_FINDING = 20
+"""Once a live run has failed, the search may take this long for what is still open."""
 _SHORTENING_TURNS = 2
 """The search may take this long to find a shorter counterexample than a live run has."""
 _FINISHING_TURNS = 5
 """A search that has refuted all that was asked may still end in this time, and then has exact counts."""
 _MAX_SEARCHABLE_LENGTH = 250
 """A counterexample that is still longer after shrinking is beyond such a short search."""
-_SWEEP_SECONDS = 3.0
+_SWEEP_WORK = 3.0
 _REPLAY_SECONDS = 10.0
 """A run that is found in time may be replayed for this long after the deadline."""
 _HINT_SECONDS = 1.0
@@ -104,9 +107,8 @@ def simulate(request: Request, model: LiveSystem, no_temporal: Stop = _NO_TEMPOR
     max_length = request.option(STEPS) if STEPS.name in request.options else MAX_LENGTH
     has_limit = runs is not None or request.deadline.seconds is not None
     driving = Driving.of(model)
-    end = driving.seconds() + RUN_SECONDS
-    early_end = math.inf
-    deadline = request.deadline if has_limit else Deadline(is_needless=lambda: driving.seconds() > end)
+    end = math.inf if has_limit else RUN_WORK
+    backstop = Allowance(RUN_WORK, "the search by live runs", units=())  # the tally counts their work
 
     verdicts = _Verdicts(request, model, seed)
     simulation = driving.simulation(request.selection, seed, max_length)
@@ -117,16 +119,20 @@ def simulate(request: Request, model: LiveSystem, no_temporal: Stop = _NO_TEMPOR
     simulation.on_violation = found.append
     interrupted = False
     try:
-        with closing(findings), interruptible(deadline):
+        with (
+            closing(findings),
+            nullcontext(request.deadline) if has_limit else spending(backstop) as deadline,
+            interruptible(deadline),
+        ):
             while simulation.tally.runs != runs and not verdicts.are_enough(simulation.tally):
                 for finding in iter(findings.__next__, None):  # those of one run
                     found.append(finding)
                     verdicts.confirm(finding)
                 _report_progress(request, simulation.tally, verdicts.found, simulation.leaderless)
                 if verdicts.is_refuted and runs is None:
-                    early_end = min(early_end, driving.seconds() + driving.seconds_after_violation)
-                    if driving.seconds() > early_end:
-                        break
+                    end = min(end, simulation.tally.work + driving.work_after_violation)
+                if simulation.tally.work >= end:
+                    break
     except GaveUp, KeyboardInterrupt:
         interrupted = deadline.is_ctrl_c()
 
@@ -286,12 +292,12 @@ class RunThenProve:
         found = self._runs.found
         is_any_open = self._verdicts.is_any_open(found | self._refuted_by_search)
         if NO_MODEL_ERROR.name in found:  # the search stops by itself when it meets the error
-            turns = RUN_SECONDS / FIRST_TURN_SECONDS if is_any_open else _SHORTENING_TURNS
+            turns = _TURNS_AFTER_FINDING if is_any_open else _SHORTENING_TURNS
             return self._has_search_had(_SHORTENING_TURNS) and not self._may_search_catch_up(turns)
         if is_any_open or not chosen.states or chosen.temporal:
             return False
         if chosen.errors:
-            return self._may_leave_errors_open() and self._has_search_had(RUN_SECONDS / FIRST_TURN_SECONDS)
+            return self._may_leave_errors_open() and self._has_search_had(_TURNS_AFTER_FINDING)
         if found - self._refuted_by_search:
             return not self._may_search_catch_up(_SHORTENING_TURNS)
         return self._has_search_had(_FINISHING_TURNS)
@@ -337,7 +343,7 @@ class RunThenProve:
         invariants = {prop.name for prop in self._request.selection.states if not prop.is_witness}
 
         def is_done() -> bool:
-            if self._request.deadline.seconds is None and runs.tally.processor_seconds > RUN_SECONDS:
+            if self._request.deadline.seconds is None and runs.tally.has_spent(RUN_WORK):
                 return True
             if _has_model_error(result) or NO_MODEL_ERROR.name in runs.found:
                 is_enough = runs.tally.is_sample and runs.tally.is_swept
@@ -359,13 +365,13 @@ class RunThenProve:
             if v.property in self._verdicts.properties
         )
         if is_open and not self._has_searched:
-            limit = self._request.deadline.seconds or RUN_SECONDS
-            return self._wait(lambda: runs.tally.is_swept or runs.tally.processor_seconds > limit)
+            limit = self._request.deadline.seconds or RUN_WORK
+            return self._wait(lambda: runs.tally.is_swept or runs.tally.has_spent(limit))
         if self._has_searched or not any(
             v.property in _OF_OUTAGES and v.outcome is Outcome.HOLDS for v in result.verdicts
         ):
             return False
-        return self._wait(lambda: runs.tally.is_swept or runs.tally.processor_seconds > _SWEEP_SECONDS)
+        return self._wait(lambda: runs.tally.is_swept or runs.tally.has_spent(_SWEEP_WORK))
 
     def _with_state_of_long_runs(self, result: Run) -> Run:
         """Tell what has kept the runs beyond the last tick from deciding. The verdicts up to that tick stand."""

@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-import time
 from collections.abc import Generator, Iterator, Sequence
 from contextlib import closing
 from copy import deepcopy
 from dataclasses import replace
 from random import Random
 
+from conclave.base.work import NODE_EVENT
 from conclave.language.properties import NO_MODEL_ERROR, Property, TemporalProperty
 from conclave.semantics.requests.property_selection import PropertySelection
 from conclave.systems.executables.runs.lanes import take_slices
@@ -27,7 +27,7 @@ _MAX_SHRINKING_STEPS = 6000
 
 
 class NodeDriving(Driving):
-    seconds_after_violation = 1.0
+    work_after_violation = 1.0
 
     def simulation(self, selection: PropertySelection, seed: int, max_length: int) -> Simulation:
         return NodeSimulation(self.model, selection.states, seed, max_length, bool(self.temporal_properties(selection)))
@@ -37,10 +37,6 @@ class NodeDriving(Driving):
 
     def details(self) -> tuple[str, ...]:
         return (f"latencies up to {self.model.parameters['latency']} ms",)
-
-    def seconds(self) -> float:
-        """The processor time of this process would leave out that of the nodes."""
-        return time.monotonic()
 
 
 class NodeSimulation(Simulation):
@@ -80,6 +76,7 @@ class NodeSimulation(Simulation):
             tally,
             runs=tally.runs + 1,
             steps=tally.steps + run.steps,
+            work=tally.work + NODE_EVENT.seconds(run.steps + 1),
             max_steps=max(tally.max_steps, run.steps),
             max_seconds=max(tally.max_seconds, run.milliseconds / 1000),
             brief_runs=tally.brief_runs + bool(run.plan.brief),

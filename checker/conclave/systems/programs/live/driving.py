@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import math
-import time
 from typing import TYPE_CHECKING, ClassVar
 
 from conclave.semantics.interpreter.subject import SubjectInterface
@@ -18,8 +17,8 @@ if TYPE_CHECKING:
 class Driving(SubjectInterface):
     """This is the implementation for programs."""
 
-    seconds_after_violation: ClassVar[float] = math.inf
-    """How long the runs go on for the other properties, unless the user gives their number."""
+    work_after_violation: ClassVar[float] = math.inf
+    """The nominal seconds for which the runs go on for the other properties, unless the user gives their number."""
 
     model: LiveSystem
 
@@ -35,7 +34,3 @@ class Driving(SubjectInterface):
     def details(self) -> tuple[str, ...]:
         """Return what a verdict has to say about the runs besides their length and their seed."""
         return ()
-
-    def seconds(self) -> float:
-        """Return a reading of the clock that limits the runs if the user does not."""
-        return time.process_time()

@@ -23,6 +23,7 @@ from random import Random
 from conclave.base.errors import ModelMistake
 from conclave.base.numerals import plural
 from conclave.base.text import Text
+from conclave.base.work import ACTOR_MOVE, Allowance, spending
 from conclave.language.properties import Property
 from conclave.semantics.results.outage import Outage
 from conclave.semantics.results.reasons import detail
@@ -56,6 +57,10 @@ _FIRST_RUN = 60
 _SMALL_SWEEP = 2000
 """Beside a sweep of up to so many steps, random runs get half as many: they combine faults, and vary the order of
 events. Beyond that, their steps grow with the square root, so that a large sweep ends soon."""
+_STEP_WORK = 1e-4
+_MOVE_WORK = 1.5e-3
+"""In nominal seconds, each step, and each move that a process executes since no table has it. For the programs in
+``examples/``, the sum is within a factor of two of the processor time."""
 
 
 @dataclass
@@ -67,6 +72,8 @@ class Tally:
     max_steps: int = 0
     max_seconds: float = 0.0
     """On the programs' own clock."""
+    work: float = 0.0
+    """In nominal seconds (``base/work.py``), so it is the same on every machine."""
     processor_seconds: float = 0.0
     has_long_runs: bool = False
     """Whether the long plain run and the runs with long faults have ended."""
@@ -84,6 +91,10 @@ class Tally:
     leaderless_cause: str = ""
     tiny_tick: str = ""
     """What the world of the runs says about these two. The search may not have come so far."""
+
+    def has_spent(self, work: float) -> bool:
+        """Return whether the runs have done so much work, or have reached its backstop."""
+        return self.work >= work or self.processor_seconds >= Allowance(work).backstop_seconds
 
     def __str__(self) -> str:
         return self.text
@@ -146,6 +157,7 @@ class LiveSimulation(Simulation):
         """Whether some run could not go on. Then the long runs may be short."""
         self._sweep = Sweep(model._constants.world, max_length)
         self._current: LiveRun | None = None
+        self._meter = Allowance(math.inf)
 
     def findings(self) -> Generator[LiveViolation | None]:
         for drive in self._schedule():
@@ -240,7 +252,7 @@ class LiveSimulation(Simulation):
             run = None
             try:
                 run = self._current = self._new_run()
-                with run_behavior(run.rules.model).stepping():
+                with spending(self._meter), run_behavior(run.rules.model).stepping():
                     drive(run)
                 return run
             except Retuned:
@@ -278,6 +290,7 @@ class LiveSimulation(Simulation):
             tally.steps += len(run.steps)
             tally.max_steps = max(tally.max_steps, len(run.steps))
             tally.max_seconds = max(tally.max_seconds, seconds)
+            tally.work = _STEP_WORK * (tally.runs + tally.steps) + _MOVE_WORK * self._meter.counts[ACTOR_MOVE]
         return tally
 
     def _count(self, run: LiveRun) -> None:
