@@ -139,7 +139,7 @@ class SuiteTable:
             if result.run is not None:
                 print(f"      conclave run {result.run.title}{_run_options(result.configuration)}")
 
-        if any(r.configuration.engine != EXPLORER and _has_new_unknown(r) for r in failed):
+        if any(r.as_checked.engine != EXPLORER and _has_new_unknown(r) for r in failed):
             print("To leave out a property that stays unknown, name the others in the suite: only = [...]")
         for correction in dict.fromkeys(fix for r in failed for fix in r.corrections):
             print(wrap_text(f"{correction}. A suite that was recorded before that has to be recorded again.", "note: "))

@@ -31,7 +31,7 @@ from conclave.semantics.requests.checker import Checker
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.assumptions import UNSTORED_KINDS, Assumption, AssumptionKind, gained
 from conclave.semantics.results.engine_names import EXPLORER
-from conclave.semantics.results.outage import AFTER_LAST_FAULT
+from conclave.semantics.results.outage import AFTER_LAST_FAULT, Failover
 from conclave.semantics.results.scope_text import NO_FAULTS, Method, setting_of
 from conclave.semantics.results.verdict import Run
 from conclave.semantics.traces.trace_text import join_with_and
@@ -145,6 +145,24 @@ def changed_failover(old: Run, new: Run) -> Iterator[Figure]:
         old_text, new_text = with_rounded_times(before.stored, after.stored)
         name = f"longest time without a leader {AFTER_LAST_FAULT}"
         yield Figure(name, old_text, f"{new_text} (slower)" if is_slower else new_text)
+
+
+def surely_changed_failover(old: Run, new: Run) -> Iterator[Figure]:
+    """Like ``changed_failover``, but an upper bound differs only from a longer time that some run takes."""
+    before = old.within_first_limits().failover
+    after = new.within_first_limits().failover
+    if before is None or after is None:
+        return
+    has_bound = before.is_upper_bound or after.is_upper_bound
+    if not has_bound or _is_below(before, after) or _is_below(after, before):
+        yield from changed_failover(old, new)
+
+
+def _is_below(short: Failover, long: Failover) -> bool:
+    if short.time is None or not (short.is_exact or short.is_upper_bound):
+        return False
+    attained = (long.attained or 0) if long.is_upper_bound else long.time
+    return attained is None or short.time < attained
 
 
 def with_measured_durations(change: VersionChange, old: Request, new: Request) -> VersionChange:

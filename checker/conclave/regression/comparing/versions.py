@@ -7,6 +7,7 @@
 With zones, the verdicts come first, then a proof, and last a short attempt with ticks.
 If an ``int`` grows forever, the verdicts are followed by a proof for wide numbers, by runs, and by bounded graphs.
 If a suite names another engine, saved runs or wider limits, its verdicts follow step 1, as ``check`` gets them.
+If a model with durations is too large for exact searches, single checks give the verdicts, and a proof follows.
 """
 
 from __future__ import annotations
@@ -80,11 +81,19 @@ from conclave.regression.comparing.timing import (
     changed_failover,
     further_difference,
     left_out_above,
+    surely_changed_failover,
     with_measured_durations,
 )
 from conclave.regression.suites.deciding import decide
 from conclave.regression.suites.evidence import uses_int
 from conclave.regression.suites.limits import bounds_of, count_zones
+from conclave.regression.suites.single_check import (
+    has_single_check,
+    may_give_up_exact_search,
+    single_check,
+    takes_single_check,
+    unless_large,
+)
 from conclave.regression.suites.suite import UNTIL, Configuration
 from conclave.semantics.compiler.size_limits import too_many_initial
 from conclave.semantics.interpreter.rebinder import Rebinder
@@ -178,11 +187,14 @@ class _Comparison:
         self._sizes_suffice = False
         self._searched = old.model
         """The old model with the sizes that a search has needed."""
+        self._single_checks: VersionChange | None = None
 
     def decide(self) -> VersionChange:
         config = self._configuration
         if config is not None and config.engine == EVERY_N:
             return with_proofs(self._by_behavior(), self._old, self._new, config)
+        if config is not None and config.engine == AUTO and self._may_take_single_checks:
+            return self._by_behavior() if self._by_single_checks().is_unknown else self._by_single_checks()
         if config is None or (config.engine == EXPLORER and not config.replay and config.wider == 1):
             return self._by_behavior()
 
@@ -212,6 +224,13 @@ class _Comparison:
     @property
     def _has_compiled_steps(self) -> bool:
         return all(Traits.of(request.model).has_compiled_steps for request in (self._old, self._new))
+
+    @property
+    def _may_take_single_checks(self) -> bool:
+        config = self._configuration
+        model = self._new.model
+        is_allowed = config is None or takes_single_check(config, model) or may_give_up_exact_search(config, model)
+        return is_allowed and has_single_check(self._old.model) and has_single_check(model)
 
     @property
     def _has_zones(self) -> bool:
@@ -246,7 +265,11 @@ class _Comparison:
             change = self._proved()
             is_same = change.is_none and not any(changed_durations(self._old.model, self._new.model))
             return change if is_same else self._if_states_fit(FEW_STATES) or change
-        return self._if_states_fit(FEW_STATES) or self._without_states()
+        if change := self._if_states_fit(FEW_STATES):
+            return change
+        if self._may_take_single_checks and self._found is None and not self._by_single_checks().is_unknown:
+            return self._by_single_checks()
+        return self._without_states()
 
     def _change(self, before: Run, after: Run, difference: BehaviorDifference, **fields: Any) -> VersionChange:
         """A violation is no change if only one version has found it within its time."""
@@ -257,9 +280,10 @@ class _Comparison:
 
     def _by_zones(self) -> VersionChange:
         """The default engine may search only a copy with counters, whose sizes would not do for the proof."""
-        old, new = (request.with_options({"exhaustive": True}) for request in (self._old, self._new))
-        before = self._check(old.until(self._time_for_zones(1 / 2)), self._in_old, EXPLORER)
-        after = self._check(new.until(self._time_for_zones(1)), self._in_new, EXPLORER)
+        before = self._search_zones(self._old.until(self._time_for_zones(1 / 2)), self._in_old)
+        after = before and self._search_zones(self._new.until(self._time_for_zones(1)), self._in_new)
+        if before is None or after is None:
+            return self._by_single_checks()
         if not before.is_complete or not after.is_complete:
             reason = next((v.reason for v in (*after.verdicts, *before.verdicts) if not v.is_final), self._obstacle())
             return self._change(before, after, BehaviorDifference(unknown=reason), is_exhaustive=False)
@@ -285,6 +309,47 @@ class _Comparison:
         remedy = _MORE_FAULTS if has_instants(old.model) or has_instants(new.model) else _MORE_SECONDS
         reason = f"the verdicts agree, but these may differ: {parts}; {remedy}"
         return replace(change, difference=BehaviorDifference(unknown=reason))
+
+    def _search_zones(self, request: Request, entered: EnterTree) -> Run | None:
+        """Return None if a single check is to take over."""
+        search = partial(self._check, entered=entered, engine=EXPLORER)
+        exact = request.with_options({"exhaustive": True})
+        return unless_large(exact, search) if self._may_take_single_checks else search(exact)
+
+    # By single checks.
+
+    def _by_single_checks(self) -> VersionChange:
+        if self._single_checks is None:
+            self._single_checks = self._compare_single_checks()
+        return self._single_checks
+
+    def _compare_single_checks(self) -> VersionChange:
+        """Their sizes may be those of a smaller scope, so a proof that the rules agree names them."""
+        before = self._check_singly(self._old.until(self._time_for_single_check(1 / 2)), self._in_old)
+        after = self._check_singly(self._new.until(self._time_for_single_check(1)), self._in_new)
+        figures = (*changed_assumptions(before, after), *surely_changed_failover(before, after))
+        change = self._change(before, after, BehaviorDifference(), is_exhaustive=False, figures=figures)
+        if not change.is_none or any(changed_durations(self._old.model, self._new.model)):
+            return change
+        if reasons := [v.reason for v in (*change.new.verdicts, *change.old.verdicts) if not v.is_final]:
+            return replace(change, difference=BehaviorDifference(unknown=reasons[0]))
+
+        found = self._rule_differences(change, is_wide=True)
+        if found.parts:
+            reason = f"the verdicts agree, but these may differ: {found.parts}; smaller parameters may show a run"
+            return replace(change, difference=BehaviorDifference(unknown=reason))
+        scope = found.scope or ", ".join(describe_sizes(before.model))
+        evidence = " for ".join(filter(None, ["rules, properties and durations agree", scope]))
+        return self._with_evidence(change, evidence, before)
+
+    def _check_singly(self, request: Request, entered: EnterTree) -> Run:
+        if self._configuration is None:
+            return self._check(request, entered)
+        return self._as_in_suite(request, entered, replace(self._configuration, engine=AUTO))
+
+    def _time_for_single_check(self, share: float) -> Deadline:
+        """A configuration of a suite has the time that ``check`` gives it."""
+        return self._limit(_PROOF_SECONDS, share) if self._configuration is None else self._share(share)
 
     # With numbers that grow forever.
 
@@ -397,8 +462,10 @@ class _Comparison:
     def _check(self, request: Request, entered: EnterTree, engine: str = AUTO) -> Run:
         if self._configuration is not None and self._configuration.engine == EXPLORER:
             request = request.with_options({**request.options, **self._configuration.options})
+        is_single = engine == AUTO and not request.options and self._may_take_single_checks
         with entered():
-            result = simplify_traces(run_engine(request, engine), deadline=self._deadline)
+            result = single_check(request) if is_single else run_engine(request, engine)
+            result = simplify_traces(result, deadline=self._deadline)
         self._deadline.is_interrupted |= result.interrupted
         return result
 
@@ -478,6 +545,10 @@ class _Comparison:
         if self._proof:
             return self._proved()
 
+        if self._single_checks is not None and self._found is not None:
+            return replace(self._single_checks, difference=self._found)
+        if self._single_checks is not None:
+            return self._if_states_fit(MANY_STATES) or self._single_checks
         if (found := self._found) is not None:
             return self._with_quick_verdicts(found)
 

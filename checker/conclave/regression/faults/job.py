@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from functools import cached_property
+from functools import cached_property, partial
 from importlib import import_module
 from typing import Any
 
@@ -20,7 +20,7 @@ from conclave.checking.asking.unknown import all_unknown
 from conclave.checking.cutoffs import with_cutoffs
 from conclave.checking.engine import engines
 from conclave.checking.loading.find_model import violated_by_mistake
-from conclave.checking.questions import asks_about_competition
+from conclave.checking.questions import asks_about_competition, has_default_stall
 from conclave.checking.run_engine import run_engine
 from conclave.explaining.faults.faults import Fault, has_timed_links, rules_of, switched_off
 from conclave.explaining.hints.idle_parameters import idle_parameters
@@ -35,13 +35,14 @@ from conclave.language.timeouts.timing import TooManyTicks
 from conclave.language.timeouts.waits import without_fine_ticks
 from conclave.language.units import time_unit_of
 from conclave.regression.faults.rows import FaultRow, Violation, caveat_of, command_line, overall
+from conclave.regression.suites.single_check import has_single_check, single_check, unless_large
 from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
 from conclave.semantics.requests.widening import validate_wider
 from conclave.semantics.results.advisor import Advisor
 from conclave.semantics.results.covering import describe_limits, shared_cutoffs, withdraw_uncovered
-from conclave.semantics.results.engine_names import AUTO, SIMULATE
+from conclave.semantics.results.engine_names import AUTO, EXPLORER, SIMULATE
 from conclave.semantics.results.outage import Outage
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict, withheld
 from conclave.semantics.traces.trace_text import format_length
@@ -203,15 +204,23 @@ class RowCheck:
             has_company=True,
             has_passed_plain_run=has_passed_plain_run,
         )
-        return self._last_report(run_engine(self._request, self._engine))
+        if self._engine == SIMULATE or not has_single_check(self._request.model):
+            return self._last_report(run_engine(self._request, self._engine))
+        if (result := unless_large(self._request, partial(run_engine, name=self._engine))) is not None:
+            return self._last_report(result)
+        self._partial_results = []
+        return self._last_report(single_check(self._request), is_single=True)
 
-    def _last_report(self, result: Run) -> Report:
+    def _last_report(self, result: Run, is_single: bool = False) -> Report:
         idle = Advisor.of(result.model).idle_faults()
         row = self._row_of(result)
-        if self._question.records and result.is_complete:
+        is_recordable = all(verdict.is_final for verdict in result.verdicts) if is_single else result.is_complete
+        if self._question.records and is_recordable:
             guarded = _with_proofs(row, result.within_first_limits()).limits
-            row = replace(row, limits=guarded, rendered={**row.rendered, RECORD: _recorded(result, self._fault)})
-        if not result.is_complete or not result.rules:
+            entry = _recorded(result, self._fault, is_single)
+            row = replace(row, limits=guarded, rendered={**row.rendered, RECORD: entry})
+        has_all_rules = not (is_single and has_default_stall(result.model))  # or else they may be of a shorter stall
+        if not result.is_complete or not result.rules or not has_all_rules:
             return Report(self._covered, idle, row, outage=result.outage and replace(result.outage, replay=None))
 
         # Only a complete search shows that a fault never happens. Its row must then not count as survived.
@@ -368,11 +377,11 @@ def _needs_no_flag(question: FaultTableQuestion, fault: Fault) -> bool:
     return any(system.rules[instance.rule].name == fault.rule for instance in system.instances)
 
 
-def _recorded(result: Run, fault: Fault) -> dict[tuple[str, ...], Any]:
+def _recorded(result: Run, fault: Fault, is_single: bool) -> dict[tuple[str, ...], Any]:
     """Return what ``conclave check --record`` would write for a complete search, with a reason for each failure."""
     from conclave.regression.suites.record import recorded_values  # only a suite needs the writer of TOML
 
-    values = recorded_values(result)
+    values = recorded_values(replace(result, figures=None), AUTO) if is_single else recorded_values(result, EXPLORER)
     keys = [verdict.property for verdict in result.verdicts if verdict.outcome is not Outcome.HOLDS]
     keys += [path[1] for path in values if path[0] == "because"]
     return values | {("because", key): f"found by conclave faults: {fault.name}" for key in keys}

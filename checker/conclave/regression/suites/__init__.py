@@ -3,6 +3,7 @@
 Start with ``suite.py`` (the format) and ``check_suites.py``, which takes each configuration through these steps:
 
 1. ``deciding.py`` asks saved runs and engines in turn, and ``empty_proofs.py`` tests their proofs.
+   ``single_check.py`` takes over from an exact search of durations that is too large.
    ``missed_violations.py`` widens the limits of a ◐ that should fail. ``result_cache.py`` skips both for unchanged
    configurations. ``cross_check.py`` holds engines against each other.
 2. ``compare.py`` writes an entry for each expectation into a ledger (``ledger.py``), from which alone the outcome is

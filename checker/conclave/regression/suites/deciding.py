@@ -3,9 +3,10 @@
 The cheapest evidence comes first, and each step is asked only about the properties that are still open. Saved runs
 are replayed before any search. With ``auto``, the engines that decided last time go next, then the whole portfolio,
 and random runs last. The explorer is the exception: it searches everything, since the suite records its sizes.
+With durations, ``auto`` is one check like that of ``conclave run``, in place of the portfolio (``single_check.py``).
 """
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from contextlib import suppress
 from dataclasses import replace
 
@@ -26,6 +27,7 @@ from conclave.regression.suites.empty_proofs import with_empty_proofs_marked
 from conclave.regression.suites.evidence import NOT_SEARCHED, is_unrefuted, simulation_options
 from conclave.regression.suites.missed_violations import FAILURES, missed_violations, with_longer_widening
 from conclave.regression.suites.saved_runs import replay_listed
+from conclave.regression.suites.single_check import single_check, takes_single_check
 from conclave.regression.suites.suite import Configuration
 from conclave.semantics.interpreter.rebinder import Rebinder
 from conclave.semantics.interpreter.subject import Traits
@@ -66,9 +68,15 @@ def decide(
         if is_recording or not has_failed:  # the sizes need a search
             return decision.explore(is_like_run and Traits.of(request.model).has_live_runs), decision.remarks
         decision.skip_the_rest()
+    elif takes_single_check(configuration, request.model):
+        decision.ask_recorded_engines()
+        decision.ask_as_run()
+        decision.ask_random_runs(configuration.properties)
+        return with_empty_proofs_marked(request, decision.result(), AUTO), decision.remarks
     elif configuration.engine == AUTO:
         decision.ask_recorded_engines()
         decision.ask_all_engines()
+        decision.ask_random_runs(configuration.decided_by)
     else:
         decision.ask_named_engine()
     return _with_tested_proofs(request, decision.result(), configuration.engine), decision.remarks
@@ -160,15 +168,19 @@ class _Decision:
                 self.remarks.append(f"{engine} no longer decides {', '.join(lost)}, so all engines were asked")
 
     def ask_all_engines(self) -> None:
-        """Random runs follow for what stays unknown, but they never replace a proof that is lost."""
-        config = self._configuration
-        self._ask(
-            AUTO,
-            self._open(),
-            self._request.with_resources(threads=None, has_company=False).with_options({}),
-            config.seconds,
-        )
-        unproved = [name for name in self._open() if name not in config.decided_by or name in config.expect]
+        request = self._request.with_resources(threads=None, has_company=False).with_options({})
+        self._ask(AUTO, self._open(), request, self._configuration.seconds)
+
+    def ask_as_run(self) -> None:
+        """The searches depend on all that is asked, so a saved run takes no property out of the question."""
+        if self._open():
+            unrefuted = {name for name in self._configuration.unrefuted if self._is_settled(name)}
+            names = [name for name in self._names if name not in unrefuted]
+            self._ask(AUTO, names, self._request, self._configuration.seconds, is_single=True)
+
+    def ask_random_runs(self, recorded: Collection[str]) -> None:
+        """They follow for what stays unknown, but they never replace the lost proof of a ``recorded`` property."""
+        unproved = [name for name in self._open() if name not in recorded or name in self._configuration.expect]
         if all(verdict.outcome is not Outcome.MODEL_ERROR for verdict in self.verdicts.values()):
             self._ask(SIMULATE, unproved, self._request, None)
 
@@ -189,7 +201,9 @@ class _Decision:
             return outer
         return Deadline(seconds)
 
-    def _ask(self, engine: str, names: Sequence[str], request: Request, seconds: float | None) -> None:
+    def _ask(
+        self, engine: str, names: Sequence[str], request: Request, seconds: float | None, is_single: bool = False
+    ) -> None:
         if not names:
             return
         if {*names} != request.selection.names:
@@ -199,7 +213,7 @@ class _Decision:
         if self._results:
             request = request.about(Rebinder.of(request.model).fresh())
         deadline = self._deadline(seconds)
-        result = run_engine(request.until(deadline), engine)
+        result = single_check(request.until(deadline)) if is_single else run_engine(request.until(deadline), engine)
         if deadline.is_over:
             result = replace(result, is_cut_short=True)
 

@@ -88,20 +88,20 @@ def _races(entry: dict[str, Any], place: str) -> int:
     races = entry["races"]
     if type(races) is not int or races < 0:
         raise UsageError(f"{place}: races = {races!r}; write a whole number of at least 0")
-    _require_zones(entry, "races", place)
+    _require_zones(entry, "races", place, [EXPLORER])
     return races
 
 
 def _settled(entry: dict[str, Any], place: str) -> bool:
     if is_settled := get_flag(entry, "settled", place):
-        _require_zones(entry, "settled", place)
+        _require_zones(entry, "settled", place, [EXPLORER, AUTO])
     return is_settled
 
 
-def _require_zones(entry: dict[str, Any], key: str, place: str) -> None:
+def _require_zones(entry: dict[str, Any], key: str, place: str, able: Collection[str]) -> None:
     if counted := sorted(entry.keys() & {"bounds", "chances", "states"}):
         raise UsageError(f"{place}: {key} does not work with {counted[0]}; give each a configuration of its own")
-    if entry.get("engine", EXPLORER) != EXPLORER:
+    if entry.get("engine", EXPLORER) not in able:
         raise UsageError(f"{place}: {key} needs the explorer; remove engine")
 
 

@@ -38,16 +38,17 @@ from conclave.regression.suites.limits import count_zones
 from conclave.regression.suites.reasons import as_written, missing_reasons
 from conclave.regression.suites.renaming import names_entry
 from conclave.regression.suites.result import SuiteResult
+from conclave.regression.suites.single_check import takes_single_check
 from conclave.regression.suites.suite import NO_VIOLATION_FOUND, UNTIL, Configuration, read_suite
 from conclave.regression.suites.toml_editing import LIMITS, KeyPath, edited, set_names, set_value
 from conclave.regression.suites.weakenings import reasons_after
-from conclave.regression.suites.weaker_proofs import limits_entry, unbounded_entry
+from conclave.regression.suites.weaker_proofs import limits_entry, proved_beyond_limits, unbounded_entry
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.election_properties import normalize_property_name
 from conclave.semantics.results.engine_names import AUTO, BDD, EXPLORER, REPLAY, SIMULATE
 from conclave.semantics.results.verdict import Outcome, Run
 
-_FINDINGS = ("expect", "never", "vacuous", "replay", "without_leader", "durations", "bounds", "chances")
+_FINDINGS = ("engine", "expect", "never", "vacuous", "replay", "without_leader", "durations", "bounds", "chances")
 """The keys that tell the user something about the model. The others only serve to notice a change."""
 
 
@@ -245,7 +246,7 @@ def _complete_result(checked: SuiteResult) -> Run | None:
     if result.figures is not None:
         is_complete = result.figures.complete
     else:  # only the explorer is expected to have figures
-        is_complete = checked.configuration.engine != EXPLORER
+        is_complete = checked.as_checked.engine != EXPLORER
     return result if is_complete else None
 
 
@@ -254,15 +255,15 @@ def _changes(checked: SuiteResult) -> Iterator[_Change]:
     if result is not None:
         old = _entries(checked.configuration)
         files = (*checked.configuration.replay, *checked.new_runs)
-        new = _entries(replace(_with_results(checked.configuration, result), replay=tuple(dict.fromkeys(files))))
+        new = _entries(replace(_with_results(checked.as_checked, result), replay=tuple(dict.fromkeys(files))))
         for path in {**new, **old}:
             if old.get(path) != new.get(path) and (path != LIMITS or path in new):
                 yield _Change(path, old.get(path), new.get(path))
 
 
-def recorded_values(result: Run) -> dict[KeyPath, Any]:
+def recorded_values(result: Run, engine: str) -> dict[KeyPath, Any]:
     """Return what recording writes into a new configuration, by key path."""
-    empty = Configuration(Path(), 0, result.name, "", {})
+    empty = Configuration(Path(), 0, result.name, "", {}, engine=engine)
     return _entries(_with_results(empty, result))
 
 
@@ -308,16 +309,19 @@ def _with_evidence(configuration: Configuration, result: Run) -> Configuration:
         names = names_entry(result.model, chain(*limits.values()))
         unbounded = unbounded_entry(result) if has_sizes else []
         configuration = replace(configuration, names=names, unbounded=tuple(unbounded))
+    is_single = takes_single_check(configuration, result.model)
+    if is_single:
+        configuration = replace(configuration, unbounded=tuple(proved_beyond_limits(result)))
     if has_sizes and configuration.limits is None:
         return replace(configuration, limits=limits or None, defaults=defaults)
 
     decided_by = {}
     for verdict in result.verdicts:
         name = verdict.property
-        is_answer = verdict.is_final or is_unrefuted(verdict)
+        is_answer = is_unrefuted(verdict) or (verdict.is_final and not is_single)
         if configuration.engine == AUTO and is_answer and verdict.engine != REPLAY:
             decided_by[name] = verdict.engine
-        elif name in configuration.decided_by:
+        elif name in configuration.decided_by and not (is_single and verdict.is_proof):
             decided_by[name] = configuration.decided_by[name]
 
     has_runs = SIMULATE in (configuration.engine, *decided_by.values())
@@ -355,7 +359,8 @@ def _entries(config: Configuration) -> dict[KeyPath, Any]:
         sizes["bounded",] = config.bounded
     version = {("recorded_with",): config.recorded_with} if config.recorded_with else {}
     counts = table("counterexamples") | table("durations") | table("bounds") | table("chances")
-    return table("parameters") | expect | table("because") | version | lists | sizes | counts | evidence
+    engine: dict[KeyPath, Any] = {("engine",): config.engine} if config.engine != EXPLORER else {}
+    return table("parameters") | engine | expect | table("because") | version | lists | sizes | counts | evidence
 
 
 def _vacuous(configuration: Configuration, result: Run) -> list[str]:

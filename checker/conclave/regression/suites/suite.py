@@ -12,7 +12,7 @@ A suite is a TOML file::
     because = { uniqueness = "…" }        # also for weakenings (reasons.py); an empty reason fails
     never = ["trust_again"]               # rules that are expected never to be enabled
     large = true                          # checked only with --large
-    engine = "auto"                       # any engine; only the explorer has sizes
+    engine = "auto"                       # any engine; only the explorer has sizes; --record may write this one
     only = ["uniqueness"]                 # the properties to check
     options = { runs = 100, seed = 0 }    # of the engine; with "auto", of its random runs
     seconds = 60                          # the time limit of an engine
@@ -20,7 +20,7 @@ A suite is a TOML file::
     decided_by = { uniqueness = "bdd" }   # with "auto", the engine that is asked first
     limits = { uniqueness = ["…"] }       # what each proof assumes; a further entry is a difference
     names = { rule = ["take"] }           # the names beside those in limits, which tell a renaming from a change
-    unbounded = ["uniqueness"]            # with sizes, the properties that hold for all values of an int
+    unbounded = ["uniqueness"]            # the properties that hold for all numbers, if limits does not show that
     defaults = { n = "3" }                # parameters that were left to the model when a proof was recorded
     bounded = true                        # asks about the bounded model alone
     wider = 16                            # searches so many times the limits of a ◐
@@ -108,6 +108,8 @@ class Configuration:
     properties: tuple[str, ...] = ()
     """The properties that were checked at the time of recording."""
     engine: str = "explorer"
+    names_engine: bool = False
+    """Whether the suite has that key. Without it, recording may choose ``auto``; see ``single_check.py``."""
     machine: int | None = None
     """The version of the virtual machine with which the sizes of a program were recorded. The first wrote none."""
     bounded: bool | None = None
@@ -341,6 +343,7 @@ def _parse_configuration(path: Path, index: int, model: str, entry: Any, vacuous
         because=by_property("because", as_text),
         never=get_names(entry, "never", place),
         large=get_flag(entry, "large", place),
+        names_engine="engine" in entry,
         sizes={key: as_int(entry[key], key, place) for key in SIZES if key in entry},
         counterexamples=by_property("counterexamples", as_int),
         vacuous=(

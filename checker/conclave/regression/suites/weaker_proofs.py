@@ -14,6 +14,7 @@ from conclave.regression.suites.evidence import is_unrefuted, uses_int
 from conclave.regression.suites.ledger import LedgerEntry, Topic, compared
 from conclave.regression.suites.limits import assumptions_of, count_zones
 from conclave.regression.suites.renaming import Renaming
+from conclave.regression.suites.single_check import takes_single_check
 from conclave.regression.suites.suite import Configuration
 from conclave.semantics.results.assumptions import UNSTORED_KINDS, Assumption, AssumptionKind, gained
 from conclave.semantics.results.cutoffs import HORIZON_KINDS, Cutoff, describe_cutoffs
@@ -50,6 +51,12 @@ def unbounded_entry(result: Run) -> list[str]:
     if not uses_int(result.model):
         return []
     return [verdict.property for verdict in result.verdicts if verdict.is_proof and not _bounds_on_numbers(verdict)]
+
+
+def proved_beyond_limits(result: Run) -> list[str]:
+    """Return the list ``unbounded`` for a single check. ``limits`` names a bound even if a proof goes beyond it."""
+    at_horizon = (v for v in result.verdicts if v.is_proof and any(limit.is_horizon for limit in v.limits))
+    return [verdict.property for verdict in at_horizon if not _bounds_on_numbers(verdict)]
 
 
 def _bounds_on_numbers(verdict: Verdict) -> list[Cutoff]:
@@ -144,7 +151,7 @@ def _to_guard(configuration: Configuration, verdict: Verdict, model: Model, with
     is_stated = "early_timeouts" in configuration.parameters and not has_unstated_budget(model)
     assumptions = assumptions_of(verdict, model, with_limits)
     assumptions = [one for one in assumptions if one.kind not in UNSTORED_KINDS]
-    if configuration.engine != EXPLORER:
+    if configuration.engine != EXPLORER and not takes_single_check(configuration, model):
         assumptions = [one for one in assumptions if one.kind is not AssumptionKind.FAIR_CHOICES]
     return [one for one in assumptions if not (is_stated and one.kind is AssumptionKind.EARLY_TIMEOUTS)]
 

@@ -43,7 +43,7 @@ class CheckQuestion:
     is_beside_explorer: bool = False
     """Whether the default engine asks. Then each verdict must be about this n."""
     is_single: bool = False
-    """Whether the user has asked for this check alone. No suite or table then compares its states with others."""
+    """Whether it gets all that ``conclave run`` has. No suite or table then compares its states with others."""
     is_interactive: bool = False
     """Whether the output is text, not JSON. Its reader would rather fix a violation than wait for other verdicts."""
 
@@ -175,6 +175,8 @@ class Listener:
 
     on_progress: ProgressCallback | None = None
     """Receives progress reports."""
+    on_own_progress: ProgressCallback | None = None
+    """Receives those of the user's own question once more, and none of a further question."""
     on_verdict: Callable[[Verdict], None] | None = None
     """Receives each violation as soon as it is confirmed. Some engines also report properties that hold."""
     on_partial_result: Callable[[Run], None] | None = None
@@ -190,6 +192,7 @@ SILENCE = Listener()
 
 class ListenerFields(TypedDict, total=False):
     on_progress: ProgressCallback | None
+    on_own_progress: ProgressCallback | None
     on_verdict: Callable[[Verdict], None] | None
     on_partial_result: Callable[[Run], None] | None
     on_easier_answer: Callable[[str], None] | None

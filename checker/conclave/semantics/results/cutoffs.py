@@ -37,12 +37,14 @@ class Cutoff:
     text: the words after "holds", with the limit as a number in the user's terms: "for stalls up to 2110".
     condition: what is true within the limit, if the text has the form of ``cutoff_while``.
     is_widest: whether the limit has the largest value that ``--wider`` can give it.
+    stall: the length of the stalls in the text, in the unit of the model's durations.
     """
 
     kind: CutoffKind
     text: str
     condition: str = field(default="", repr=False, compare=False)
     is_widest: bool = field(default=False, repr=False, compare=False)
+    stall: float | None = field(default=None, repr=False, compare=False)
 
     @property
     def can_be_widened(self) -> bool:

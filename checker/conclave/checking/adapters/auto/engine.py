@@ -49,8 +49,10 @@ class AutoEngine(Engine):
     options = ExplorerEngine.options
 
     def check(self, request: Request) -> Run:
-        if request.options or request.resources.has_company:
+        if request.options:
             return search_with_sizes(request, EXPLORER)
+        if request.resources.has_company:
+            return _ask_explorer(request)
         if too_many_initial(request.model):
             return _check_with_solvers(request)
         if request.threads == 1 or time_method(request).is_by_zones:  # the other engines need ticks
