@@ -6,11 +6,15 @@ The limit of the exact search is lowered, so that small models take that way. ``
 import tomllib
 from pathlib import Path
 from typing import Any
+from unittest.mock import Mock
 
 import pytest
 
 from conclave import check
+from conclave.base.deadline import Deadline
+from conclave.checking.loading.find_model import find_model
 from conclave.checking.scopes import any_stall
+from conclave.regression.comparing.mutation_testing import MutantStatus, _classify, baseline_from_original
 from conclave.regression.suites import single_check
 from conclave.semantics.requests.widening import WIDENING_SECONDS
 from tests.editing import edited, with_reasons
@@ -114,6 +118,7 @@ def test_an_upper_bound_is_no_exact_failover(suite: str, passes: bool, monkeypat
     assert (checked()[0] == 0) == passes
 
 
+@pytest.mark.full
 @pytest.mark.usefixtures("large")
 def test_a_table_of_faults_writes_a_suite_that_passes() -> None:
     conclave("faults", "heartbeat.py", "n=2", *MAIN, "--suite", "table.toml")
@@ -122,6 +127,20 @@ def test_a_table_of_faults_writes_a_suite_that_passes() -> None:
     assert single
     assert all("recorded_with" in row and "states" not in row for row in single)
     assert conclave("check", "table.toml")[0] == 0
+
+
+@pytest.mark.usefixtures("large")
+def test_single_checks_catch_a_mutant_and_clear_one_that_does_the_same() -> None:
+    model = find_model("heartbeat.py")
+    base = baseline_from_original("heartbeat.py", {"n": 2, "crashes": 1, "slow_links": 0}, is_new=False)
+    assert base.is_single
+
+    def classify(name: str, old: str, new: str) -> MutantStatus:
+        Path(name).write_text(edited(HEARTBEAT, old, new))
+        return _classify(Mock(), find_model(name), model, [base], Deadline()).status
+
+    assert classify("deaf.py", "restart_timer(self.take_over, i)", "pass") is MutantStatus.CAUGHT
+    assert classify("same.py", "sender < i", "i > sender") is MutantStatus.EQUIVALENT
 
 
 @pytest.mark.usefixtures("large")

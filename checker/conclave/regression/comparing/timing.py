@@ -1,4 +1,8 @@
-"""What two versions may differ in although the graphs of their first question agree: timing, and assumptions."""
+"""What two versions may differ in although the graphs of their first question agree: timing, and assumptions.
+
+``further_difference`` compares the runs with more early timeouts. Each other function yields a ``Figure`` for what has
+changed: an assumption of a proof, the covered faults, the failover time, or a duration.
+"""
 
 import re
 from collections.abc import Iterator, Mapping, Sequence

@@ -281,7 +281,7 @@ class _Comparison:
     def _by_zones(self) -> VersionChange:
         """The default engine may search only a copy with counters, whose sizes would not do for the proof."""
         before = self._search_zones(self._old.until(self._time_for_zones(1 / 2)), self._in_old)
-        after = before and self._search_zones(self._new.until(self._time_for_zones(1)), self._in_new)
+        after = None if before is None else self._search_zones(self._new.until(self._time_for_zones(1)), self._in_new)
         if before is None or after is None:
             return self._by_single_checks()
         if not before.is_complete or not after.is_complete:

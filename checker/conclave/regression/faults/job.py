@@ -22,6 +22,7 @@ from conclave.checking.engine import engines
 from conclave.checking.loading.find_model import violated_by_mistake
 from conclave.checking.questions import asks_about_competition, has_default_stall
 from conclave.checking.run_engine import run_engine
+from conclave.checking.time_method import needs_eager_steps
 from conclave.explaining.faults.faults import Fault, has_timed_links, rules_of, switched_off
 from conclave.explaining.hints.idle_parameters import idle_parameters
 from conclave.explaining.shrinking.simplification import simplify_traces
@@ -206,8 +207,11 @@ class RowCheck:
         )
         if self._engine == SIMULATE or not has_single_check(self._request.model):
             return self._last_report(run_engine(self._request, self._engine))
-        if (result := unless_large(self._request, partial(run_engine, name=self._engine))) is not None:
-            return self._last_report(result)
+        # Only a suite has a use for the sizes of a search that is probably hopeless.
+        if question.records or not needs_eager_steps(self._request.with_policy(may_use_hulls=True)):
+            result = unless_large(self._request, partial(run_engine, name=self._engine))
+            if result is not None:
+                return self._last_report(result)
         self._partial_results = []
         return self._last_report(single_check(self._request), is_single=True)
 
