@@ -87,6 +87,15 @@ def test_a_large_configuration_records_the_verdicts_of_run_and_no_sizes(monkeypa
     assert configuration["without_leader"] == result.failover.stored
 
 
+@pytest.mark.usefixtures("large")
+def test_a_settled_start_gets_a_single_check() -> None:
+    edit_suite("only =", "settled = true\nonly =")
+    assert recorded()["engine"] == "auto"
+    status, output = checked()
+    assert status == 0
+    assert "settled cluster" in output
+
+
 def test_an_exact_search_is_kept_once_it_is_recorded_or_asked_for(monkeypatch: pytest.MonkeyPatch) -> None:
     small = recorded()
     assert "engine" not in small

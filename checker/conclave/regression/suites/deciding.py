@@ -71,7 +71,8 @@ def decide(
     elif takes_single_check(configuration, request.model):
         decision.ask_recorded_engines()
         decision.ask_as_run()
-        decision.ask_random_runs(configuration.properties)
+        if not configuration.settled:  # they begin with a cold start
+            decision.ask_random_runs(configuration.properties)
         return with_empty_proofs_marked(request, decision.result(), AUTO), decision.remarks
     elif configuration.engine == AUTO:
         decision.ask_recorded_engines()
