@@ -265,8 +265,8 @@ class _Comparison:
             change = self._proved()
             is_same = change.is_none and not any(changed_durations(self._old.model, self._new.model))
             return change if is_same else self._if_states_fit(FEW_STATES) or change
-        if change := self._if_states_fit(FEW_STATES):
-            return change
+        if (by_states := self._if_states_fit(FEW_STATES)) is not None:
+            return by_states
         if self._may_take_single_checks and self._found is None and not self._by_single_checks().is_unknown:
             return self._by_single_checks()
         return self._without_states()
