@@ -240,7 +240,6 @@ def test_the_option_prints_the_searches_beside_the_json(capsys):
 def test_the_plan_says_which_question_last_changed_each_mark(tmp_path, capsys, monkeypatch):
     """A stall makes a second leader. Recovery holds for the default stall, and then for any."""
     (tmp_path / "beats.py").write_text(HEARTBEATS.format(guard="True"))
-    monkeypatch.setattr("conclave.checking.scopes.beside.side_searches", lambda _: [])  # they go by the clock
     monkeypatch.setenv(WIDENING_SECONDS, "0.01")
     assert main(["run", str(tmp_path / "beats.py"), "crashes=1", "--plan", "--threads", "1", "--json"]) == 1
     table = capsys.readouterr().err.rpartition("\nproperty")[2]

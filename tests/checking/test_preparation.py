@@ -1,23 +1,24 @@
 """What comes before a search does not get in its way, and a result says truly where time and states have come from."""
 
 import time
+from contextlib import suppress
 
 import pytest
 
 from conclave import Fifo, Model, rule, when
 from conclave.base.deadline import Deadline
 from conclave.base.stopwatch import COMPILATION, REDUCTIONS, Lap, recording_activities, seconds_in
+from conclave.checking.agenda.table import RACES, RANDOM_RUNS
 from conclave.checking.asking.supervisor import Supervisor
 from conclave.checking.asking.unknown import all_unknown, describe_preparation, out_of_time
 from conclave.checking.dispatch import dispatch
-from conclave.checking.scopes.beside import SideSearches
-from conclave.checking.scopes.few_races import RACES
-from conclave.checking.scopes.random_runs import RANDOM_RUNS
+from conclave.checking.run_engine import run_engine
 from conclave.command.show_unknown import unknown_text
 from conclave.semantics.requests.forecast import Budget
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.weaker import WeakerAnswer
+from tests.checking.agenda.pacing import only
 from tests.checking.scopes.small_models import Rounds
 
 
@@ -70,11 +71,18 @@ def test_each_zone_but_the_first_is_new_by_one_rule():
     assert sum(fresh.values()) == result.figures.states - 1
 
 
-def test_a_side_search_of_the_same_steps_waits_for_their_compilation(monkeypatch):
-    request = Request(Rounds(), prefers_zones=True)
-    beside = SideSearches(request, "auto", None, dispatch, Supervisor(request, clock=lambda: 20.5))
-    monkeypatch.setattr(Supervisor, "launch", lambda *_: None)
-    beside._schedule(Progress("", activity="compiling"))
-    assert RANDOM_RUNS in beside._tasks and RACES not in beside._tasks
-    beside._schedule(Progress("", states=1))
-    assert RACES in beside._tasks
+def test_an_attempt_with_the_same_steps_waits_for_their_compilation(monkeypatch):
+    request = Request(Rounds(), prefers_zones=True, deadline=Deadline(1000), is_single=True)
+    launched = []
+
+    def ask(question, engine):
+        question.report_progress(Progress("", activity="compiling"))
+        assert launched == [RANDOM_RUNS.name]
+        question.report_progress(Progress("", states=1))
+        raise KeyboardInterrupt
+
+    monkeypatch.setattr(Supervisor, "launch", lambda _, task: launched.append(task._entry.question))
+    monkeypatch.setattr("conclave.checking.run_engine.dispatch", ask)
+    with only(RANDOM_RUNS, RACES), Supervisor(request, clock=lambda: 20.5).supervising(), suppress(KeyboardInterrupt):
+        run_engine(request, "auto")
+    assert launched == [RANDOM_RUNS.name, RACES.name]

@@ -26,11 +26,9 @@ from conclave import (
 )
 from conclave.base.errors import UsageError
 from conclave.base.thresholds import LOW_THRESHOLDS
-from conclave.checking.asking.supervisor import Supervisor
+from conclave.checking.agenda.table import SETTLED
 from conclave.checking.dispatch import dispatch
 from conclave.checking.run_engine import run_engine
-from conclave.checking.scopes import beside
-from conclave.checking.scopes.from_settled import SETTLED
 from conclave.command.main import main
 from conclave.engines.zones import settled
 from conclave.engines.zones.settled import NOBODY, settled_stretch
@@ -40,6 +38,7 @@ from conclave.refuting.first_runs.first_runs import take_first_runs
 from conclave.refuting.timed.timed_runs import TimedRuns
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Verdict
+from tests.checking.agenda.pacing import only
 from tests.editing import edited
 
 MAIN = ("uniqueness", "termination", "recovery")
@@ -394,7 +393,7 @@ def cold_start_is_too_large():
         return dispatch(request, engine)
 
     with (
-        patch.object(beside, "side_searches", lambda _: [SETTLED]),
+        only(SETTLED),
         patch("conclave.checking.run_engine.dispatch", ask),
     ):
         yield
@@ -412,8 +411,7 @@ def test_an_unknown_has_the_answer_as_evidence(capsys) -> None:
 @pytest.mark.parametrize("threads", [1, 2])
 def test_its_violation_is_real_and_its_proofs_are_not(threads) -> None:
     request = Request(Beats(n=2, crashes=1), properties=MAIN, threads=threads, is_single=True)
-    with Supervisor(request, lambda: 0.0).supervising():
-        result = run_engine(request, "explorer")
+    result = run_engine(request, "explorer")
     assert signs(result) == "✗??" and not result.verdict("termination").tried
     first, second = (trial.as_dict() for trial in result.verdict("recovery").tried)
     assert first == {"kind": "settled_without_stall", "count": 1, "without_leader": {"time": 560, "exact": True}}

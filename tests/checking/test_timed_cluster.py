@@ -9,28 +9,28 @@ from unittest.mock import Mock
 
 import pytest
 
-from conclave.base.deadline import Cause, Deadline, check_deadlines
+from conclave.base.deadline import Cause, Deadline
 from conclave.base.errors import UsageError
 from conclave.base.process_memory import resident_bytes, with_descendants
 from conclave.base.sent_files import SentFiles
 from conclave.checking import budgets, timed_cluster
 from conclave.checking import run_engine as entry
+from conclave.checking.agenda.standing import Standing
 from conclave.checking.asking import cluster
+from conclave.checking.asking.ledger import Ledger
 from conclave.checking.asking.sent_request import SentRequest
 from conclave.checking.asking.supervisor import Supervisor
 from conclave.checking.asking.unknown import all_unknown
 from conclave.checking.dispatch import dispatch
-from conclave.checking.evidence import Tried
+from conclave.checking.evidence import THE_MODEL, Tried
 from conclave.checking.loading.find_model import files_read, find_model
 from conclave.checking.run_engine import run_engine
-from conclave.checking.scopes import beside
-from conclave.checking.scopes.answers import SideAnswers
-from conclave.checking.scopes.side_search import Need, SideSearch
-from conclave.semantics.requests.progress import Progress
+from conclave.checking.scopes.report import Answer, Report
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome, Stop
 from conclave.semantics.results.weaker import Trial, TrialKind
 from tests.base.ray_home import own_home  # noqa: F401
+from tests.checking.agenda.pacing import guess, only, work
 from tests.editing import edited
 
 SOURCE = """
@@ -71,7 +71,7 @@ LOCAL = {"cluster": "local"}
 @pytest.fixture
 def request_for(tmp_path, monkeypatch):
     monkeypatch.setattr(timed_cluster, "require_cluster", lambda _: None)
-    monkeypatch.setattr(budgets, "SECONDS_ALONE", float("inf"))
+    monkeypatch.setattr(budgets, "WORK_ALONE", float("inf"))
 
     def request_for(kind="SAFE", further="", **parameters):
         (tmp_path / "alarm.py").write_text(edited(SOURCE, "FURTHER", further))
@@ -119,18 +119,19 @@ def test_another_machine_binds_the_same_model(request_for, tmp_path):
     assert (loaded.title, loaded.policy, loaded.properties) == (request.title, request.policy, ["ordered"])
 
 
-def test_the_runs_of_all_seeds_add_up():
-    answers = SideAnswers()
-    for amount in (3, 4):
-        answers.include(SideAnswers(tried=[Tried("ordered", Trial(TrialKind.RUNS_WITH_FAULT, amount))]))
-    assert answers.tried == [Tried("ordered", Trial(TrialKind.RUNS_WITH_FAULT, 7))]
+def trials_of(request, **attempts):
+    reports = {name: [Report(tried=[Tried("ordered", one)]) for one in trials] for name, trials in attempts.items()}
+    return [one.trial for one in Standing(Ledger(request), reports=reports).trials()]
 
 
-def test_races_do_not_add_up_and_keep_their_bounds():
-    tried = [Tried("ordered", Trial(TrialKind.RACES, races, "up to term 3")) for races in (1, 2)]
-    answers = SideAnswers()
-    answers.include(SideAnswers(tried=tried))
-    assert answers.tried == tried[1:]
+def test_the_runs_of_all_seeds_add_up(request_for):
+    runs = partial(Trial, TrialKind.RUNS_WITH_FAULT)
+    assert trials_of(request_for(), first=[runs(1), runs(3)], second=[runs(4)]) == [runs(7)]
+
+
+def test_races_do_not_add_up_and_keep_their_bounds(request_for):
+    trials = [Trial(TrialKind.RACES, races, "up to term 3") for races in (1, 2)]
+    assert trials_of(request_for(), races=trials) == trials[1:]
 
 
 def test_a_bound_on_races_works_with_a_cluster(request_for):
@@ -142,8 +143,7 @@ def check_beside(request, monkeypatch, is_over):
 
     def search(question, engine):
         while not is_over(Supervisor.of(question)):
-            question.report_progress(Progress(""))
-            check_deadlines()
+            work(question, 0.001)
             time.sleep(0.01)
         return all_unknown(question, engine, Stop(Cause.TIME, "endless"))
 
@@ -153,7 +153,7 @@ def check_beside(request, monkeypatch, is_over):
         def __reduce__(self):  # other machines get the real engines
             return partial, (dispatch,)
 
-    monkeypatch.setattr(budgets, "SECONDS_ALONE", -1)
+    monkeypatch.setattr(budgets, "WORK_ALONE", -1)
     monkeypatch.setattr(entry, "dispatch", Endless())
     return run_engine(request.with_options(LOCAL).until(Deadline(600)))
 
@@ -161,20 +161,18 @@ def check_beside(request, monkeypatch, is_over):
 def test_this_machine_takes_over_from_a_lost_one(request_for, monkeypatch):
     request = request_for("EAGER")
     violation = run_engine(request).verdict("ordered")
-    monkeypatch.setattr(
-        beside, "side_searches", lambda _: [SideSearch("a guess", lambda _: Need.NOW, lambda *_: [violation])]
-    )
     streams = Mock(hosts={0: "other"}, problem="a worker was lost")
     monkeypatch.setattr(cluster, "RayStreams", lambda *_: streams)
-    tasks = []
+    is_running = []
 
     def is_over(supervisor):
-        tasks.append(len(supervisor._tasks))
-        streams.is_running_elsewhere.return_value = len(tasks) < 3
-        return len(tasks) > 3
+        is_running.append(any(task.started for task in supervisor._tasks))
+        streams.is_running_elsewhere.return_value = len(is_running) < 3
+        return any(task.messages for task in supervisor._tasks)
 
-    result = check_beside(request, monkeypatch, is_over)
-    assert tasks[:4] == [0, 0, 0, 1] and "ordered" in result.violated
+    with only(guess(lambda *_: [Report(answers=[Answer(THE_MODEL, violation)])])):
+        result = check_beside(request, monkeypatch, is_over)
+    assert is_running[:4] == [False, False, False, True] and "ordered" in result.violated
     assert "had a problem: a worker was lost" in "".join(result.notes)
 
 
@@ -191,18 +189,17 @@ def test_a_wrong_address_is_refused_at_once():
 @pytest.mark.full
 @pytest.mark.usefixtures("own_home")
 def test_a_run_on_ray_refutes_and_no_process_remains(request_for, monkeypatch):
-    idle = [search._replace(need=lambda _: Need.NONE) for search in beside.side_searches(request_for("EAGER"))]
-    monkeypatch.setattr(beside, "side_searches", lambda _: idle)
+    monkeypatch.setattr(Supervisor, "launch", lambda *_: None)
     started = set()
 
     def is_over(supervisor):
         tasks = supervisor.cluster
         if tasks.is_alive:
             started.update(with_descendants(tasks._streams._gateway.pid))
-        return any(copy.seed for copy in tasks.collect()) or not (tasks.is_unused or tasks.is_alive)
+        return any(task.messages for task in supervisor._tasks[1:2]) or not (tasks.is_unused or tasks.is_alive)
 
     result = check_beside(request_for("EAGER"), monkeypatch, is_over)
     assert "ordered" in result.violated, result.notes
-    assert "".join(result.notes).endswith("of the side searches, on 1 machine")
+    assert "".join(result.notes).endswith("of the attempts, on 1 machine")
     time.sleep(2)  # for the signals to arrive
     assert started and not any(map(resident_bytes, started))

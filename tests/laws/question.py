@@ -17,12 +17,9 @@ import pytest
 
 from conclave import check
 from conclave.base.deadline import Deadline
+from conclave.checking.agenda import table
 from conclave.checking.loading.find_model import find_model
 from conclave.checking.run_engine import run_engine
-from conclave.checking.scopes import beside
-from conclave.checking.scopes.beside import side_searches
-from conclave.checking.scopes.side_search import SideSearch
-from conclave.checking.scopes.until_goal import ALL_UNTIL_GOAL, SOME_UNTIL_GOAL
 from conclave.errors import ConclaveWarning
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.requests.request import Request
@@ -45,9 +42,8 @@ SECONDS = 60
 """Ends a search that a rewriting has made huge. The default subjects need a small part of it."""
 
 
-def _without_proofs_by_the_clock(request: Request) -> list[SideSearch]:
-    """On a slow machine, a search up to the first leader would begin, and turn a ◐ into a ✓."""
-    return [search for search in side_searches(request) if search not in (ALL_UNTIL_GOAL, SOME_UNTIL_GOAL)]
+_WITHOUT_GOALS = tuple(one for one in table.ATTEMPTS if one not in (table.ALL_UNTIL_GOAL, table.SOME_UNTIL_GOAL))
+"""With a time limit, a search up to the first leader would begin on a slow machine, and turn a ◐ into a ✓."""
 
 
 @dataclass(frozen=True)
@@ -102,7 +98,7 @@ class Question:
         with TemporaryDirectory() as folder, pytest.MonkeyPatch.context() as patch:
             patch.setenv(WIDENING_SECONDS, str(self.widening_seconds))
             if not self.has_time_to_widen:
-                patch.setattr(beside, "side_searches", _without_proofs_by_the_clock)
+                patch.setattr(table, "ATTEMPTS", _WITHOUT_GOALS)
             path = Path(folder, "model.py")
             path.write_text(self.source, encoding="utf-8")
             yield path

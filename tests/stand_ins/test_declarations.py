@@ -29,6 +29,9 @@ DECLARATIONS = {
     "checking.drift.searches.WIDENED": (MORE, f"{OF_ALL_RUNS} PROBABILITY"),
     "checking.drift.searches.FIXED_RATES": (FEWER, f"{OF_SOME_RUN} CTL PROBABILITY TIES"),
     "checking.drift.searches._WITHOUT_STALLS": (FEWER, OF_SOME_RUN),
+    "checking.evidence.THE_MODEL": (SAME, EVERYTHING),
+    "checking.scopes.easier.SHORTER_STALL": (FEWER, f"{OF_SOME_RUN} PROBABILITY TIES"),
+    "checking.scopes.from_settled.SETTLED_START": (FEWER, f"{OF_SOME_RUN} CTL PROBABILITY TIES"),
     "checking.race_limit.FEW_RACES": (FEWER, f"{OF_SOME_RUN} CTL PROBABILITY TIES"),
     "checking.scopes.any_stall.FOLDED_LINKS": (MORE, OF_ALL_RUNS),
     "refuting.timed.timed_runs.TIMED_RUNS": (FEWER, f"{OF_SOME_RUN} PROBABILITY"),
@@ -42,6 +45,7 @@ MAY_BE_EXACT = {"FEW_RACES", "SATURATED_GAPS"}
 COPIES = {
     "checking.decision": ["names_limit=False"],
     "checking.evidence": ["relation=Relation.EQUIVALENT"],
+    "checking.scopes.easier": ["cutoffs=limits"],
     "checking.sizes.saturation": ["confirms=REPLAYED | Carries.NON_VACUITY"],
 }
 """Where a copy of a declaration carries something else."""
@@ -78,7 +82,7 @@ def test_each_declaration_has_a_row() -> None:
 
 
 def test_no_other_copy_of_a_declaration_carries_more() -> None:
-    fields = ("relation", "confirms", "names_limit", "is_exact")
+    fields = ("relation", "confirms", "names_limit", "cutoffs", "is_exact")
     copies: dict[str, list[str]] = {}
     for module, tree in trees_with("StandIn", "stand_in", "StandInSearch", "evidence_of"):
         for keyword in (keyword for call in calls_of("replace", tree) for keyword in call.keywords):

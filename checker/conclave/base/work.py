@@ -3,6 +3,8 @@
 The compiler, the searches and the interpreter call ``spend``. Within ``spending``, that draws on an ``Allowance``, and
 the deadline of the block passes when it is spent. Amounts are in *nominal seconds*: counts times fixed prices.
 
+A ``Tally`` counts the same work without limiting it. It is the clock of the agenda (``checking/agenda/``).
+
 Work whose amount depends on the clock, on the threads or on a cache must not be counted; see ``unmetered``.
 So that such work cannot hang a check, each allowance also has a *backstop*: a generous limit by the clock.
 """
@@ -43,6 +45,7 @@ RECORDED_STEP = Unit("step whose lines are recorded", 1_000_000)
 EXAMINED_LINE = Unit("line whose obstacles are sought", 2_500_000)
 FOLLOWED_VALUE = Unit("value that is followed to its sources", 4_000)
 TRIAL_STEP = Unit("step of a changed counterexample", 100_000)
+TIMED_STEP = Unit("step of a timed run, for each pair of nodes", 600)
 TIMED_EVENT = Unit("event of a run that follows zones", 650_000)
 ACTOR_MOVE = Unit("move of an actor", 50_000)
 NODE_EVENT = Unit("event of an executable node", 200_000)
@@ -141,6 +144,13 @@ class Allowance:
             self._nanoseconds += count * unit.nanoseconds
 
 
+class Tally(Allowance):
+    """Counts work without a limit, so the work need not behave as if it had one."""
+
+    def __init__(self) -> None:
+        super().__init__(inf)
+
+
 _allowances: ContextVar[tuple[Allowance, ...]] = ContextVar("allowances", default=())
 _backstop_records: ContextVar[tuple[list[Allowance], ...]] = ContextVar("backstop records", default=())
 
@@ -149,6 +159,13 @@ def spend(unit: Unit, count: int = 1) -> None:
     """Charge work to all active allowances. The next poll of their deadlines notices if one is spent."""
     for allowance in _allowances.get():
         allowance.charge(unit, count)
+
+
+def tally(unit: Unit, count: int = 1) -> None:
+    """Charge work to the tallies alone, since a count of its own limits it."""
+    for allowance in _allowances.get():
+        if isinstance(allowance, Tally):
+            allowance.charge(unit, count)
 
 
 def spend_all(counts: Mapping[Unit, int]) -> None:
@@ -163,7 +180,7 @@ def count_until_spent(unit: Unit) -> int | None:
 
 
 def is_metered() -> bool:
-    return bool(_allowances.get())
+    return not all(isinstance(allowance, Tally) for allowance in _allowances.get())
 
 
 def is_work_spent() -> bool:
@@ -232,9 +249,23 @@ class WorkerMeter:
 
 
 @contextmanager
+def tallying(counter: Tally | None) -> Iterator[None]:
+    """Count the work of the block in this tally, or in none, in place of any other. The limits stay."""
+    limits = tuple(allowance for allowance in _allowances.get() if not isinstance(allowance, Tally))
+    with _charging(limits if counter is None else (counter, *limits)):
+        yield
+
+
+@contextmanager
 def unmetered() -> Iterator[None]:
     """Charge nothing for a block, or for a decorated function."""
-    token = _allowances.set(())
+    with _charging(()):
+        yield
+
+
+@contextmanager
+def _charging(allowances: tuple[Allowance, ...]) -> Iterator[None]:
+    token = _allowances.set(allowances)
     try:
         yield
     finally:

@@ -17,10 +17,20 @@ WIDENED_STATES_PER_SECOND = 40_000
 STATES_PER_ZONE = 20
 """A zone takes about as long as so many states."""
 
-# The side search from a settled cluster.
+# The agenda. Its table has the start, the share and the budget of each attempt.
 
-SETTLED_WORK = 12.0
-"""Five nodes mostly need 2 to 10 s, if the search ends at all."""
+WORK_ALONE = 2.0
+"""Most checks have ended by then. A worker that is forked later keeps a copy of all states found until then."""
+HEAD_START_WORK = 1.0
+"""A worker may take this to prepare its search before the user's question waits for it."""
+LEAD_WORK = 3.0
+"""On an idle core, a worker runs so far ahead. Before a check ends with a ◐, it may wait for as much."""
+ENOUGH_WORK = 30.0
+"""After this work, a ◐ for a stall that outlasts the longest timeout ends the check."""
+ZONE_WORK_WITH_VIOLATION = 75.0
+"""A search of zones that has a violation stops then."""
+MAX_SEEDS_ON_CLUSTER = 64
+"""Each seed may bring counterexamples, whose replay holds up the user's question."""
 
 # The search from the loop of a counterexample, which tells whether random durations can end it.
 
@@ -43,12 +53,6 @@ STARTUP_BYTES = 100 << 20
 """What a process has beyond this when a check begins belongs to the caller of the API, and does not count."""
 EVICTION_MARGIN_BYTES = 30 << 20
 """Tasks are evicted this far below the limit, since the processes grow between two polls."""
-RACES_MEMORY_SHARE = 0.5
-"""Each stage of races takes several times the memory of the last, so the other half would rarely gain one."""
-SETTLED_MEMORY_SHARE = 0.25
-"""For the search from a settled cluster. Its budget of work rarely fills more."""
-SMALLER_SCOPES_MEMORY_SHARE = 0.25
-"""For the smaller configurations, beside the search, which may need the rest."""
 
 # Further searches, in states.
 
@@ -257,45 +261,7 @@ SHORT_PROOFS_WORK = 3.0
 UNNAMED_LIVENESS_WORK = 0.3
 """For temporal properties with such a latency, unless the user names them. It suffices to compile a small model."""
 
-# By the clock: when side searches begin, and when their answers end a check.
+# By the clock, and only with ``--seconds``.
 
-SECONDS_ALONE = 2.0
-"""Most checks have ended by then. A worker that is forked later keeps a copy of all states found until then."""
-SECONDS_BEFORE_RUNS_ON_ONE_CORE = 10.0
-"""The first timed runs take about a fifth of this time, which the search then lacks."""
-SECONDS_PER_ROUND_OF_RUNS = 5.0
-"""The later timed runs thus take about a quarter of one core."""
-MAX_SEEDS_ON_CLUSTER = 64
-"""Each seed may bring counterexamples, whose replay holds up the main search."""
-SECONDS_BEFORE_GOALS = 3.0
-"""A search up to the first leader mostly takes under a second, and delays the others on two cores by half of that."""
-URGENT_GOAL_SECONDS = 20.0
-"""Until then it runs without a break for its first answer. Beside three other searches, that gives it about 8 s."""
-GOAL_PERIOD_SECONDS = 5.0
-"""If it is not urgent, it runs for one second in so many. That costs a search on the same core a tenth."""
-SECONDS_BEFORE_SETTLED = 3.0
-"""The search from a settled cluster then runs without a break, until it has spent its work."""
-SECONDS_FOR_TIMED_RUNS = 10.0
-"""On busy cores, it waits up to this time for the first timed runs, which may have to compile the model."""
-SECONDS_BEFORE_RACES = 5.0
-"""By then the first timed runs have ended, which find most bugs sooner."""
-RACE_PERIOD_SECONDS = 3.0
-"""On busy cores, the stages of races run for one second in so many. That costs a search on the same core a sixth."""
-CORES_FOR_ALL_SEARCHES = 4
-"""The user's question, shorter stalls, timed runs and the search up to the first leader then have one each."""
-END_FACTOR = 2.5
-"""A check that has all its states mostly ends within so many times the time that their search has taken."""
-ENOUGH_SECONDS = 30.0
-"""After this time, a ◐ for a stall that outlasts the longest timeout ends the check."""
-ZONE_SECONDS_WITH_VIOLATION = 75.0
-"""A search of zones that has a violation stops then. A search of a minute ends before, even beside side searches."""
 ADVICE_OVERTIME_SECONDS = 2.5
 """Advice ends so long after the time limit. Preparing the counterexamples may have used up that time."""
-SECONDS_AFTERWARDS = 15.0
-"""For the smaller configurations, if the memory has ended first. The user is waiting for an unknown."""
-SECONDS_WITHOUT_ANSWER = 15.0
-"""If even the scope without stalls takes longer, the smaller ones begin."""
-SHARE_IF_HOPELESS = 0.3
-"""Of the time limit. Earlier forecasts are often far too high, and a worker would slow a search that ends in time."""
-LATEST_SHARE = 0.75
-"""Forecasts are also too low, so the smaller ones begin by then in any case. Later, only the first would end."""

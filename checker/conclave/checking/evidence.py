@@ -5,7 +5,7 @@ states that as ``Carries``, and a ``StandIn`` declares its ``Relation`` to the m
 """
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from enum import Enum, Flag, auto
 from typing import TYPE_CHECKING, NamedTuple
 
@@ -66,6 +66,10 @@ def _inconclusive(verdict: Verdict, missing: Carries) -> Stop:
     return Stop(Cause.INCONCLUSIVE, "only a search with other runs than the model's has an answer")
 
 
+def _never(found: Run) -> bool:
+    return False
+
+
 @dataclass(frozen=True)
 class StandIn:
     """What is searched in place of the model. ``decision.py`` derives from its ``relation`` what carries over."""
@@ -75,15 +79,21 @@ class StandIn:
     """What carries over besides. The declaration says why."""
     names_limit: bool = False
     """Whether each verdict names the limit that leaves out runs, and so is true as it stands."""
+    cutoffs: tuple[Cutoff, ...] | None = field(default=None, compare=False)
+    """If given, a proof carries over, and gets these limits even if its search has not listed them."""
     scope: str = ""
     """The words after "is vacuous" for a stand-in with fewer runs. Without any, it shows only non-vacuity."""
     explain: Callable[[Verdict, Carries], Stop] = _inconclusive
     """Says why a verdict is unknown for the model, given its claims that do not carry over."""
-    is_exact: Callable[[Run], bool] = lambda found: False
+    is_exact: Callable[[Run], bool] = _never
     """Tells whether a search has neither added nor left out any run after all."""
 
     def as_searched(self, found: Run) -> StandIn:
         return replace(self, relation=Relation.EQUIVALENT) if self.is_exact(found) else self
+
+
+THE_MODEL = StandIn(Relation.EQUIVALENT)
+"""For a verdict about the model itself, such as a run that has been replayed in it."""
 
 
 class OfStandIn(NamedTuple):

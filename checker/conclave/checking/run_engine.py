@@ -1,7 +1,7 @@
 """The entry point to all engines: takes a request to its final verdicts. Start with ``_check_in_steps``.
 
-A single check takes a few first runs, and then follows ``plan.py`` while the side searches of ``scopes/`` run beside
-it. If its clocks drift, ``drift/`` repeats that for copies of the model.
+A single check takes a few first runs, and then follows ``plan.py`` while the attempts of ``agenda/`` take turns
+with it. If its clocks drift, ``drift/`` repeats that for copies of the model.
 
 For example, ``run_engine(Request(Bully(n=3, crashes=1)), "auto").verdict("uniqueness")`` is a proof. The functions on
 the way there each add one thing:
@@ -9,7 +9,7 @@ the way there each add one thing:
     run_engine               rejects options that the engine lacks, and opens a checkpoint
     _check_under_supervisor  keeps the violations, even after Ctrl-C or the deadline
     _check_all_clocks        checks several copies of the model if its clocks drift
-    _check_in_steps          takes the first runs, and follows ``plan.py`` with side searches beside it
+    _check_in_steps          takes the first runs, and follows ``plan.py`` in turns with the attempts
 """
 
 from dataclasses import replace
@@ -22,9 +22,10 @@ from conclave.base.outputs import check_output, deferring_failures
 from conclave.base.stack import on_large_stack
 from conclave.base.stopwatch import recording_activities
 from conclave.base.work import recording_backstops
+from conclave.checking.agenda.agenda import Agenda
 from conclave.checking.asking.backstops import with_notes_on
-from conclave.checking.asking.findings import Findings
 from conclave.checking.asking.follow_up import Ask
+from conclave.checking.asking.ledger import Ledger
 from conclave.checking.asking.log import note_marks
 from conclave.checking.asking.search import FoldedSearch
 from conclave.checking.asking.supervisor import Supervisor
@@ -34,7 +35,6 @@ from conclave.checking.dispatch import dispatch
 from conclave.checking.engine import engines
 from conclave.checking.evidence import only_runs
 from conclave.checking.plan import follow_plan, with_stale_leader
-from conclave.checking.scopes.beside import SideSearches
 from conclave.checking.time_method import Drift, Fallback, method_of_timed_runs, time_method
 from conclave.language.classes.bytecode import is_user_class
 from conclave.language.diagnostics.warnings import sorted_warnings, warnings_of
@@ -82,19 +82,19 @@ def run_engine(request: Request, name: str = EXPLORER) -> Run:
 @on_large_stack
 def _check_under_supervisor(request: Request, name: str) -> Run:
     """Find the verdicts, and keep the findings however that ends."""
-    findings = Findings(request)
+    ledger = Ledger(request)
     with Supervisor.of(request).supervising() as supervisor:
         try:
             with recording_backstops() as overdue, recording_activities():
                 if request.options.get("cluster"):
-                    result = _check_on_cluster(findings.request, name, supervisor)
+                    result = _check_on_cluster(ledger.request, name, supervisor)
                 else:
-                    result = _check_all_clocks(findings.request, name, supervisor)
+                    result = _check_all_clocks(ledger.request, name, supervisor)
             result = with_notes_on(overdue, result)
-            result = _add_warnings(result, findings.request)
-            return findings.added_to(result)
+            result = _add_warnings(result, ledger.request)
+            return ledger.added_to(result)
         except ENDINGS as ending:
-            return findings.after(ending, name)
+            return ledger.after(ending, name)
 
 
 def _check_on_cluster(request: Request, name: str, supervisor: Supervisor) -> Run:
@@ -131,16 +131,12 @@ def _check_in_steps(request: Request, name: str, supervisor: Supervisor) -> Run:
 
     # Prepare.
     request = request.with_resources(memory=supervisor.search_memory)
-    beside = SideSearches(request, name, partial(_check_scope, name), dispatch, supervisor)
-    beside.note_sampled(first_runs.violations)
+    agenda = Agenda(request, name, partial(_check_scope, name), dispatch, supervisor)
 
     # Search.
-    with beside.running():
-        found = follow_plan(beside.request, name, beside.ask, run_engine, beside.folded)
-        beside.go_on_after(found)
+    result = agenda.check(first_runs.violations)
 
     # Decide.
-    result = beside.conclude()
     result = note_marks(decide(result, only_runs(first_runs.evidence(result))), "first runs")
     if _has_open_goals(request, result):
         from conclave.checking.further.initial_goals import initial_goals
@@ -152,7 +148,7 @@ def _check_in_steps(request: Request, name: str, supervisor: Supervisor) -> Run:
 
 
 def _check_scope(name: str, scope: Request, ask: Ask, folded: FoldedSearch) -> Run:
-    """Follow the plan for a side search."""
+    """Follow the plan for the user's question, or for that of an attempt."""
     return follow_plan(scope, name, ask, run_engine, folded)
 
 

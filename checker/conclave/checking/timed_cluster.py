@@ -1,4 +1,4 @@
-"""What ``--cluster`` means for a model with durations: the ordinary check, with side searches on the cluster.
+"""What ``--cluster`` means for a model with durations: the ordinary check, with its attempts on the cluster.
 
 Dividing the states among machines rules out zones and reductions, and costs a round of messages for each tick. So it is
 only the last resort of a search of ticks that has run out of memory.
@@ -9,7 +9,7 @@ from dataclasses import replace
 
 from conclave.base.errors import UsageError
 from conclave.base.ray_cluster import require_cluster
-from conclave.checking.asking.cluster import ClusterTasks
+from conclave.checking.asking.cluster import ClusterWorkers
 from conclave.checking.asking.supervisor import Supervisor
 from conclave.checking.asking.unknown import ran_out_of_memory
 from conclave.checking.decision import decide
@@ -28,7 +28,7 @@ def check_with_cluster(request: Request, check: Callable[[Request], Run], superv
         return check(request)
 
     require_cluster(address)
-    cluster = ClusterTasks(address)
+    cluster = ClusterWorkers(address)
     with supervisor.using(cluster):
         result = check(local)
     if _has_searched_zones(local, result):

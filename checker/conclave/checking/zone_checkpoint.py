@@ -15,7 +15,7 @@ from typing import Any
 import numpy as np
 
 from conclave.base.deadline import Cause, Deadline, uninterrupted
-from conclave.checking.asking.attempt import Attempt
+from conclave.checking.asking.abandoning import Abandonable
 from conclave.checking.asking.follow_up import Ask
 from conclave.checking.engine import engines
 from conclave.checking.tick_features import with_tick_features
@@ -92,7 +92,7 @@ class ZoneCheckpoint:
         self._due = time.perf_counter() + every
         self.process = os.getpid()
         self.notes: list[str] = []
-        self.attempt = Attempt()
+        self.attempt = Abandonable()
         self.obstacles: list[TickFeature] = []
         self._has_searches = False
         self._is_cut_short = False

@@ -13,11 +13,12 @@ from conclave.base.errors import InternalError
 from conclave.checking.asking.search import FoldedSearch
 from conclave.checking.asking.supervisor import Supervisor
 from conclave.checking.dispatch import dispatch
+from conclave.checking.evidence import THE_MODEL
 from conclave.checking.run_engine import run_engine
-from conclave.checking.scopes import beside
-from conclave.checking.scopes.side_search import Need, SideSearch
-from conclave.semantics.requests.progress import Progress
+from conclave.checking.scopes.report import Answer, Report
 from conclave.semantics.requests.request import Request
+from tests.checking.agenda.pacing import guess, only
+from tests.checking.agenda.pacing import work as take_turn
 from tests.checking.scopes.small_models import SLIPS
 from tests.language.own_names import define
 
@@ -87,23 +88,23 @@ def test_more_memory_never_gives_a_search_less():
 
 
 @any_cores
-def test_the_violation_of_a_listed_search_is_shown_while_the_main_search_goes_on(threads, monkeypatch):
+def test_the_violation_of_an_attempt_is_shown_while_the_main_search_goes_on(threads, monkeypatch):
     shown = []
     request = Request(MODEL, threads=threads, is_single=True, on_verdict=shown.append)
 
     def refute(question, check):
-        yield check(question, FoldedSearch()).verdict("claim")
+        yield Report(answers=[Answer(THE_MODEL, check(question, FoldedSearch()).verdict("claim"))])
         while True:
-            question.listener.on_progress(Progress(""))
+            take_turn(question)
 
     def ask(question, engine):
         if question.model is not MODEL:
             return dispatch(question, engine)
         while not shown:
-            question.listener.on_progress(Progress(""))
+            take_turn(question)
         raise KeyboardInterrupt
 
-    monkeypatch.setattr(beside, "side_searches", lambda _: [SideSearch("a guess", lambda _: Need.NOW, refute)])
     monkeypatch.setattr("conclave.checking.run_engine.dispatch", ask)
-    result = run_engine(request)
+    with only(guess(refute)):
+        result = run_engine(request)
     assert [verdict.property for verdict in shown] == [*result.violated] == ["claim"]

@@ -1,22 +1,18 @@
 """Checks a model as if on a machine that cannot finish the larger searches."""
 
-import time
 from unittest.mock import patch
 
-from conclave.base.deadline import Cause, check_deadlines, interruptible
+from conclave.base.deadline import Cause, interruptible
+from conclave.checking.agenda.table import ATTEMPTS, RACES, RANDOM_RUNS
 from conclave.checking.asking.supervisor import Supervisor
 from conclave.checking.asking.unknown import SMALLER, all_unknown
 from conclave.checking.dispatch import dispatch
 from conclave.checking.questions import longest_stall
 from conclave.checking.run_engine import run_engine
-from conclave.checking.scopes import beside
-from conclave.checking.scopes.few_races import RACES
-from conclave.checking.scopes.random_runs import RANDOM_RUNS
-from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.reasons import with_remedies
 from conclave.semantics.results.verdict import Stop
-from tests.checking.scopes.heartbeats import FOLDS
+from tests.checking.agenda.pacing import only, work
 
 
 def checked(
@@ -24,7 +20,6 @@ def checked(
     longest: int,
     is_endless: bool = True,
     remedies=(SMALLER,),
-    now=3,
     threads=2,
     gauge=None,
     has_runs=False,
@@ -32,7 +27,7 @@ def checked(
 ):
     """Check on a machine on which stalls above ``longest`` take forever, or more than its memory.
 
-    Its clock stands at ``now`` seconds. Only with ``has_runs`` do random runs help the scopes.
+    Only with ``has_runs`` do random runs help the scopes.
     """
     lines = []
 
@@ -42,18 +37,13 @@ def checked(
             return dispatch(request, engine)
         with interruptible(request.deadline):
             while is_endless:
-                request.listener.on_progress(Progress(""))
-                check_deadlines()
-                time.sleep(0.01)
+                work(request)
         return all_unknown(request, engine, Stop(Cause.MEMORY, with_remedies("out of memory", *remedies)))
 
     request = Request(model, threads=threads, is_single=True, on_easier_answer=lines.append)
-    searches = [
-        search for search in beside.side_searches(Request(FOLDS())) if has_runs or search not in (RANDOM_RUNS, RACES)
-    ]
     with (
-        patch.object(beside, "side_searches", lambda _: searches),
+        only(*(one for one in ATTEMPTS if has_runs or one not in (RANDOM_RUNS, RACES))),
         patch("conclave.checking.run_engine.dispatch", ask),
-        Supervisor(request, lambda: now, gauge).supervising(),
+        Supervisor(request, gauge=gauge).supervising(),
     ):
         return run_engine(request, "explorer"), lines

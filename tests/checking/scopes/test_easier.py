@@ -52,10 +52,9 @@ def test_without_memory_for_a_worker_the_answers_come_afterwards(monkeypatch) ->
 
 
 def test_a_stall_that_outlasts_the_longest_timeout_is_enough() -> None:
-    result, _ = checked(DOES_NOT_FOLD(crashes=1), longest=551, now=31)
+    result, _ = checked(DOES_NOT_FOLD(crashes=1), longest=551)
     assert signs(result) == "✗◐◐" and result.verdict("recovery").qualifier == " for stalls up to 551"
     assert any("give longest_stall=651" in note for note in result.notes)
-    assert any("settles for shorter stalls after 30 s" in note for note in result.notes)
 
 
 @pytest.mark.parametrize(

@@ -6,13 +6,12 @@ import pytest
 
 from conclave import Var, check, timeout, when, within
 from conclave.base.errors import UsageError
-from conclave.checking.asking.supervisor import Supervisor
+from conclave.checking.agenda.table import RACES
 from conclave.checking.dispatch import dispatch
 from conclave.checking.run_engine import run_engine
-from conclave.checking.scopes import beside
-from conclave.checking.scopes.few_races import RACES
 from conclave.command.main import main
 from conclave.semantics.requests.request import Request
+from tests.checking.agenda.pacing import only
 from tests.witnesses.models import Broadcast
 
 
@@ -24,15 +23,14 @@ def without_memory(model, threads):
 
     request = Request(model, properties=("orderly", "termination", "timely"), threads=threads, is_single=True)
     with (
-        patch.object(beside, "side_searches", lambda _: [RACES]),
+        only(RACES),
         patch("conclave.checking.run_engine.dispatch", ask),
-        Supervisor(request, lambda: 0.0).supervising(),
     ):
         result = run_engine(request, "explorer")
     return [result.verdict(name) for name in request.properties]
 
 
-def test_a_side_search_refutes_and_says_how_far_it_came() -> None:
+def test_an_attempt_refutes_and_says_how_far_it_came() -> None:
     verdicts = without_memory(Broadcast(slow_links=0, latency=0.1), threads=2)
     assert [verdict.sign for verdict in verdicts] == ["✗", "✗", "?"]
     assert [*map(str, verdicts[2].tried)] == ["no violation with up to 3 races"]

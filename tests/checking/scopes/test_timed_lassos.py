@@ -5,10 +5,10 @@ from collections import Counter
 import pytest
 
 from conclave.checking import budgets
+from conclave.checking.agenda.table import RANDOM_RUNS
 from conclave.checking.asking.serialization import from_bytes, to_bytes
 from conclave.checking.dispatch import dispatch
 from conclave.checking.run_engine import run_engine
-from conclave.checking.scopes.random_runs import RANDOM_RUNS
 from conclave.checking.time_method import time_method
 from conclave.command.as_json import verdict_as_dict
 from conclave.command.show_verdicts import verdicts_text
@@ -172,9 +172,9 @@ def test_runs_with_fewer_nodes_follow(monkeypatch):
     source = edited(SOURCE.format(guard="True"), "1 - i", "(i + 1) % self.n")
     source = edited(source, "when(not self", "when(self.n != 3 and not self")
     request = Request(define(source)["Beats"](n=4), properties=["termination"])
-    reports = [*RANDOM_RUNS.work(request, None)]
+    reports = [*RANDOM_RUNS.search(request, None)]
     assert [report.line for report in reports if report.line] == ["with n=3: termination is violated"]
-    assert not reports[-1].refuted
+    assert not any(report.answers for report in reports)
 
 
 def test_a_formula_that_zones_cannot_read_leaves_the_invariants_to_the_runs():

@@ -5,15 +5,13 @@ from unittest.mock import patch
 import pytest
 
 from conclave import check
-from conclave.base.deadline import check_deadlines, interruptible
-from conclave.checking.asking.supervisor import Supervisor
+from conclave.base.deadline import interruptible
+from conclave.checking.agenda.table import ALL_UNTIL_GOAL, SOME_UNTIL_GOAL
 from conclave.checking.dispatch import dispatch
 from conclave.checking.run_engine import run_engine
-from conclave.checking.scopes import beside
-from conclave.checking.scopes.answers import describe_answers
-from conclave.checking.scopes.until_goal import ALL_UNTIL_GOAL, SOME_UNTIL_GOAL
-from conclave.semantics.requests.progress import Progress
+from conclave.checking.scopes.report import describe_answers
 from conclave.semantics.requests.request import Request
+from tests.checking.agenda.pacing import only, work
 from tests.checking.scopes.heartbeats import FOLDS
 from tests.witnesses.models import Coin, Stages
 
@@ -27,17 +25,15 @@ def checked(model, *names, then=None, threads=2, is_interactive=True):
             return dispatch(request, engine)
         with interruptible(request.deadline):
             while not (lines and then):
-                request.report_progress(Progress(""))
-                check_deadlines()
+                work(request)
         return then(request, engine)
 
     request = Request(model, properties=names, threads=threads, is_single=True, on_easier_answer=lines.append)
     request = request.with_policy(prefers_zones=True).with_tactics(widening_seconds=0.01)
     request = request.with_question(is_interactive=is_interactive)
     with (
-        patch.object(beside, "side_searches", lambda _: [ALL_UNTIL_GOAL, SOME_UNTIL_GOAL]),
+        only(ALL_UNTIL_GOAL, SOME_UNTIL_GOAL),
         patch("conclave.checking.run_engine.dispatch", ask),
-        Supervisor(request, lambda: 4.5).supervising(),
     ):
         return run_engine(request, "explorer"), lines
 

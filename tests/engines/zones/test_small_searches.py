@@ -1,6 +1,5 @@
 """A small check saves compilations and steps of the interpreter, with the same results."""
 
-from math import inf
 from pathlib import Path
 
 import numpy as np
@@ -8,7 +7,6 @@ import pytest
 
 from conclave import check
 from conclave.base.thresholds import LOW_THRESHOLDS
-from conclave.checking import budgets
 from conclave.engines.zones.concrete import ConcreteRun
 from conclave.engines.zones.space import ZoneSpace
 from conclave.semantics.native.compiled import NativeSystem
@@ -33,9 +31,6 @@ def test_conditions_have_the_same_values_without_machine_code(monkeypatch) -> No
         patch.setattr(ZoneSpace, "evaluate", recorded)
         patch.delattr(NativeSystem, "predicates_address")
         patch.delenv(LOW_THRESHOLDS, raising=False)
-        # On a busy machine, random runs would start beside the search, and these need machine code.
-        patch.setattr(budgets, "SECONDS_ALONE", inf)
-        patch.setattr(budgets, "SECONDS_BEFORE_RUNS_ON_ONE_CORE", inf)
         check_heartbeat()
 
     monkeypatch.setenv(LOW_THRESHOLDS, "1")

@@ -5,17 +5,16 @@ from dataclasses import replace
 
 import pytest
 
+from conclave.checking.agenda.table import SHORTER_STALLS
 from conclave.checking.dispatch import dispatch
 from conclave.checking.run_engine import run_engine
-from conclave.checking.scopes import beside
-from conclave.checking.scopes.easier import SHORTER_STALLS
-from conclave.checking.scopes.side_search import Need
 from conclave.command import progress
 from conclave.explaining.shrinking.fault_counts import count_faults
 from conclave.explaining.shrinking.simplification import simplify_traces
 from conclave.refuting.first_runs.first_runs import FirstRuns
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
+from tests.checking.agenda.pacing import only, work
 from tests.language.own_names import define
 
 # A stall of the first heartbeats raises the alarm early. So do ``slips`` faults of the sender, but only after many.
@@ -99,18 +98,18 @@ def test_the_run_of_an_easier_scope_replaces_one_with_a_stall(stalled, is_interr
             return dispatch(question, engine)
         question.listener.on_verdict(stalled.verdict("quiet"))
         while not lines:
-            question.listener.on_progress(Progress(""))
-        question.listener.on_progress(Progress(""))
+            work(question)
+        work(question)
         assert [count_faults(verdict.trace) for verdict in heard] == [STALL, SLIP]
         if is_interrupted:
             raise KeyboardInterrupt
         return stalled
 
-    monkeypatch.setattr(beside, "side_searches", lambda _: [SHORTER_STALLS._replace(need=lambda _: Need.NOW)])
     monkeypatch.setattr("conclave.checking.run_engine.dispatch", ask)
     # The first runs would find the simpler run before either search.
     monkeypatch.setattr("conclave.checking.run_engine.take_first_runs", lambda *_: FirstRuns())
-    assert faults(run_engine(request)) == SLIP
+    with only(SHORTER_STALLS):
+        assert faults(run_engine(request)) == SLIP
 
 
 def test_a_terminal_shows_a_second_run_only_if_it_is_simpler(stalled, timely, capsys, monkeypatch):

@@ -7,7 +7,7 @@ from conclave.base.deadline import ENDINGS, Deadline
 from conclave.base.errors import InternalError
 from conclave.base.extras import extra
 from conclave.checking import budgets
-from conclave.checking.asking.findings import cut_short
+from conclave.checking.asking.ledger import cut_short
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Run, Verdict
 

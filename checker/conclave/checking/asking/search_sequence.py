@@ -13,8 +13,8 @@ from functools import cached_property, partial
 from typing import NamedTuple
 
 from conclave.base.deadline import ENDINGS, Cause, Deadline, GaveUp, interruptible
-from conclave.checking.asking.findings import cut_short, report_finding
 from conclave.checking.asking.follow_up import GRACE_SECONDS, with_grace
+from conclave.checking.asking.ledger import cut_short, report_finding
 from conclave.checking.asking.log import note_marks
 from conclave.checking.asking.unknown import out_of_time, ran_out_of_memory, stop_for_ending, stop_with_remedy
 from conclave.checking.claims import evidence_of

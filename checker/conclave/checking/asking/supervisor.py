@@ -4,8 +4,8 @@
 * Memory. A search gets the limit, less a reserve for Python and the compilers. If all processes together come near the
   limit, tasks are *evicted*: they lose their runner, but keep their values. So a task never costs the main search its
   memory. If the check needs an evicted task after all, ``finish`` repeats it in this process.
-* Machines. With ``--cluster``, a timed check also has tasks on Ray (``cluster.py``).
-* Time. Whatever goes by the clock reads ``elapsed``, so a test can give its own clock.
+* Machines. With ``--cluster``, the attempts of a timed check also get workers on Ray (``cluster.py``).
+* Time. What goes by ``--seconds`` reads ``elapsed``, so a test can give its own clock.
 
 The supervisor has no thread. It acts whenever the check polls a deadline.
 """
@@ -21,7 +21,7 @@ from contextvars import ContextVar
 from typing import TYPE_CHECKING
 
 from conclave.base.cores import usable_cores
-from conclave.base.deadline import Deadline, GaveUp, OutOfTime, check_deadlines, current_thread_id, on_each_poll
+from conclave.base.deadline import Deadline, OutOfTime, check_deadlines, current_thread_id, on_each_poll
 from conclave.base.process_memory import own_bytes_beyond, proportional_bytes, resident_bytes, with_descendants
 from conclave.checking import budgets
 from conclave.checking.asking.log import new_entry
@@ -30,7 +30,7 @@ from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EXPLORER
 
 if TYPE_CHECKING:
-    from conclave.checking.asking.cluster import ClusterTasks
+    from conclave.checking.asking.cluster import ClusterWorkers
     from conclave.checking.asking.task import Task
 
 Work = Callable[[], Iterator[object]]
@@ -63,7 +63,7 @@ class Supervisor:
         self._eviction_memory = self.search_memory + budgets.RESERVED_BYTES - budgets.EVICTION_MARGIN_BYTES
         self._callers_memory = own_bytes_beyond(budgets.STARTUP_BYTES)
 
-        self.cluster: ClusterTasks | None = None
+        self.cluster: ClusterWorkers | None = None
         self._tasks: list[Task] = []
         self._main_task: Task | None = None
         self._listener: Callable[[], None] | None = None
@@ -93,7 +93,7 @@ class Supervisor:
                 self._tasks.pop().discard()
 
     @contextmanager
-    def using(self, cluster: ClusterTasks) -> Iterator[None]:
+    def using(self, cluster: ClusterWorkers) -> Iterator[None]:
         """Offer a cluster to the checks in the block."""
         self.cluster = cluster
         try:
@@ -143,19 +143,11 @@ class Supervisor:
         task.discard()
         self._tasks.remove(task)
 
-    def give_turns(self) -> None:
-        """Let each task in this process catch up with its share of the time. No compilation may be under way."""
-        for task in self._tasks:
-            with suppress(GaveUp):  # the main search notices that itself, and says how far it came
-                while task.is_behind(1 / (1 + len(self._running()))):
-                    self._advance([task])
-        self.poll()
-
     def wait(self, task: Task, until: Callable[[], bool] = bool) -> None:
         """Collect the values of a running task, until it ends or is evicted. Raises like ``check_deadlines``."""
         task.collect()
         while task.is_alive and not until():
-            self._advance([task])
+            self.advance([task])
 
     def finish(self, tasks: Sequence[Task], until: Callable[[], bool] = bool) -> None:
         """Run tasks to their end, one on each core, while no main search runs. Raises like ``check_deadlines``."""
@@ -170,7 +162,7 @@ class Supervisor:
                 task.set_paused(False)
                 running.append(task)
             else:
-                self._advance(running)
+                self.advance(running)
             running = [task for task in running if task.is_alive]
 
         for task in tasks:
@@ -184,10 +176,8 @@ class Supervisor:
         task.run_here()
         self.wait(task, until)
 
-    def _running(self) -> list[Task]:
-        return [task for task in self._tasks if task.is_alive and not task.is_paused]
-
-    def _advance(self, tasks: Sequence[Task]) -> None:
+    def advance(self, tasks: Sequence[Task]) -> None:
+        """Let running tasks work for a moment. No compilation may be under way. Raises like ``check_deadlines``."""
         from conclave.checking.asking.task import advance
 
         check_deadlines()

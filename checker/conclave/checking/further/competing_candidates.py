@@ -11,8 +11,8 @@ from conclave.base.deadline import Cause, GaveUp, Interrupted
 from conclave.base.errors import UsageError
 from conclave.base.text import Summarized
 from conclave.checking import budgets
-from conclave.checking.asking.findings import report_finding
 from conclave.checking.asking.follow_up import follow_up, with_limits_of
+from conclave.checking.asking.ledger import report_finding
 from conclave.checking.asking.search import Check, obstacle_of, sample_unless_decided, search_or_sample
 from conclave.checking.asking.unknown import remedy_for
 from conclave.checking.decision import carries_over

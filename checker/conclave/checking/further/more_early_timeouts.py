@@ -12,8 +12,8 @@ from conclave.base.deadline import Cause
 from conclave.base.numerals import plural
 from conclave.base.text import Text
 from conclave.checking import budgets
-from conclave.checking.asking.findings import report_finding
 from conclave.checking.asking.follow_up import as_search, follow_up, with_limits_of
+from conclave.checking.asking.ledger import report_finding
 from conclave.checking.asking.search import Check, obstacle_of, sample, search
 from conclave.checking.asking.unknown import memory_note, ran_out_of_memory
 from conclave.checking.beyond.revision import revise_beyond_horizon

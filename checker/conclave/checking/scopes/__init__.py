@@ -3,14 +3,12 @@
 Each scope is a whole check (``plan.py``) of a model with other limits, so its verdicts are true of the scope that they
 name. A run counts in any scope once it is one of the user's model.
 
-* The easier scopes come before the user's. ``easier.py`` asks them, and ``answers.py`` says what their answers mean for
-  the user's question. ``beside.py`` runs them beside a long search, which it ends once these answers are enough.
-* Random runs try the user's own scope meanwhile: ``random_runs.py`` says when, and ``refuting/timed/`` takes them.
+* The easier scopes come before the user's (``easier.py``).
+* Random runs try the user's own scope (``random_runs.py``).
 * So does a search that ends at the first leader, and answers only *termination* (``until_goal.py``).
 * So does a search of the runs with few races (``few_races.py``), and one from a settled cluster (``from_settled.py``).
 * The harder ones follow if a ◐ remains: a stall of any length (``any_stall.py``), wider limits (``wider_limits.py``),
   and a link that stays silent (``refuting/timed/silent_link.py``).
 
-To add a search beside the user's question, write a ``SideSearch`` (``side_search.py``) and list it in ``beside.py``.
-It needs a row in ``tests/checking/scopes/test_side_searches.py``: a model that loses its answer without that search.
+All but the harder ones are the attempts of ``agenda/table.py``, and yield the reports of ``report.py``.
 """

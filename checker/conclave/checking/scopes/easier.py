@@ -1,119 +1,116 @@
-"""The side searches that ask the easier scopes: shorter stalls, fewer nodes, and the other smaller configurations.
+"""Asks the easier scopes: shorter stalls, fewer nodes, and the other smaller configurations.
 
-Their answers have to be there when the time ends, and must not delay a search that ends in time.
+A run counts once it is one of the user's model. A proof counts if its stall is enough, or if it covers any stall. Any
+other answer only accompanies an *unknown*.
 """
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import suppress
+from dataclasses import replace
 
 from conclave.base.errors import ModelFault, ModelMistake, UsageError
-from conclave.base.thresholds import threshold
 from conclave.checking import budgets
 from conclave.checking.asking.follow_up import as_search
+from conclave.checking.asking.ledger import Ledger
 from conclave.checking.asking.log import asking_all
 from conclave.checking.asking.search import FoldedSearch
-from conclave.checking.decision import decide
-from conclave.checking.scopes.answers import SideAnswers, describe_answers
-from conclave.checking.scopes.sequence import EasierScope, fewer_nodes, is_within, shorter_stalls, smaller_scopes
-from conclave.checking.scopes.side_search import CheckScope, Need, Report, SideSearch, Situation
-from conclave.semantics.requests.progress import Progress
+from conclave.checking.cutoffs import stall_cutoffs
+from conclave.checking.decision import decide, has_run, revise_limits
+from conclave.checking.evidence import THE_MODEL, BoundedBy, Carries, ForAnyStall, Relation, StandIn
+from conclave.checking.scopes.any_stall import any_stall
+from conclave.checking.scopes.report import Answer, CheckScope, Report, describe_answers, describe_failover, replayed
+from conclave.checking.scopes.sequence import EasierScope, is_within, shorter_stalls
+from conclave.language.model import Model
+from conclave.language.timeouts.budget import EARLY_TIMEOUTS
+from conclave.language.units import with_unit
 from conclave.semantics.requests.request import Request
+from conclave.semantics.results.assumptions import AssumptionKind
+from conclave.semantics.results.cutoffs import CutoffKind
+from conclave.semantics.results.reasons import detail
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
-from conclave.semantics.results.weaker import delays_of, describe_scope
+from conclave.semantics.results.weaker import WeakerAnswer, delays_of, describe_scope
+
+SHORTER_STALL = StandIn(Relation.UNDER_APPROXIMATION, confirms=Carries.PROBABILITY | Carries.TIES)
+"""A longer stall adds choices of the scheduler, but none of chance. A proof needs the limit from ``_of_stall``."""
 
 
-def _need_of_stalls(situation: Situation) -> Need:
-    return Need.NOW if situation.progress is None or _is_long(situation) else Need.NOT_YET
-
-
-def _need_of_smaller(situation: Situation) -> Need:
-    if SHORTER_STALLS.name in situation.reporting:
-        return Need.NONE
-    if situation.progress is None:
-        return Need.NONE if situation.has_violation else Need.NOW
-
-    limit = situation.time_limit
-    if limit is not None and is_unlikely_to_end(situation.progress, situation.elapsed, limit):
-        return Need.NOW
-    if SHORTER_STALLS.name in situation.silent:
-        return Need.NOW if situation.elapsed > budgets.SECONDS_WITHOUT_ANSWER else Need.NOT_YET
-    return Need.SOON if limit is not None and _is_long(situation) else Need.NOT_YET
-
-
-def _need_of_fewer_nodes(situation: Situation) -> Need:
-    if situation.progress is None:
-        return Need.NONE if situation.has_violation else Need.NOW
-    limit = situation.time_limit
-    if limit is not None and is_unlikely_to_end(situation.progress, situation.elapsed, limit):
-        return Need.NOW
-    if FEWER_NODES.name in situation.reporting:  # the next scope may take as long as the user's
-        return Need.NONE
-    return Need.NOW if situation.elapsed > budgets.SECONDS_WITHOUT_ANSWER else Need.NOT_YET
-
-
-def _is_long(situation: Situation) -> bool:
-    return situation.elapsed > threshold(budgets.SECONDS_ALONE, low=0.0)
-
-
-def is_unlikely_to_end(progress: Progress, elapsed: float, limit: float) -> bool:
-    is_hopeless = not progress.will_fit or progress.expected_seconds > limit
-    return elapsed > limit * (budgets.SHARE_IF_HOPELESS if is_hopeless else budgets.LATEST_SHARE)
-
-
-SHORTER_STALLS = SideSearch(
-    "shorter stalls",
-    need=_need_of_stalls,
-    work=lambda request, check: _answer(request, shorter_stalls(request.model), check),
-    applies=lambda request: bool(shorter_stalls(request.model)),
-    may_end_check=True,
-)
-FEWER_NODES = SideSearch(
-    "fewer nodes",
-    need=_need_of_fewer_nodes,
-    work=lambda request, check: _answer(request, fewer_nodes(request.model), check),
-    applies=lambda request: bool(fewer_nodes(request.model)),
-    memory_share=budgets.SMALLER_SCOPES_MEMORY_SHARE,
-    seconds_afterwards=budgets.SECONDS_AFTERWARDS,
-)
-SMALLER_SCOPES = SideSearch(
-    "smaller scopes",
-    need=_need_of_smaller,
-    work=lambda request, check: _answer(request, smaller_scopes(request.model), check),
-    memory_share=budgets.SMALLER_SCOPES_MEMORY_SHARE,
-    seconds_afterwards=budgets.SECONDS_AFTERWARDS,
-)
-
-
-def _answer(request: Request, scopes: list[EasierScope], check: CheckScope) -> Iterator[Report | Verdict]:
-    from conclave.checking.asking.serialization import to_bytes
-    from conclave.checking.scopes.any_stall import any_stall
-
-    answers = SideAnswers()
+def ask_scopes(scopes: Callable[[Model], list[EasierScope]], request: Request, check: CheckScope) -> Iterator[Report]:
+    known = Ledger(request)
     folded = FoldedSearch()
     too_large: list[EasierScope] = []
-
-    def report(scope: EasierScope, found: Run, line: str) -> Iterator[Report | Verdict]:
-        known = answers.runs.copy()
-        answers.add(request, scope, found)
-        yield from (run for name, run in answers.runs.items() if name in answers.refuted and run is not known.get(name))
-        names = {verdict.property for verdict in found.verdicts}
-        if any(verdict.outcome is Outcome.MODEL_ERROR for verdict in answers.runs.values()):
-            names = set()  # that has to be fixed first
-        data = to_bytes(answers), to_bytes(folded.result)
-        yield Report(line, names - answers.answered, names - answers.settled, *data, answers.refuted)
-
-    for scope in scopes:
+    delays = delays_of(request.model)
+    for scope in scopes(request.model):
         if any(is_within(other.changes, scope.changes) for other in too_large):
             continue
         with suppress(UsageError, ModelMistake, ModelFault):  # a model need not accept these parameters
             question = request.about(scope.model(request.model))
-            title = describe_scope(scope.changes, delays_of(request.model))
-            # The smaller ones are not in order, so one that is too large must leave time for the next.
+            title = describe_scope(scope.changes, delays)
+            is_in_order = scope in shorter_stalls(request.model)  # else one that is too large must leave time
             with asking_all(title):
-                found = check(question if scope in shorter_stalls(request.model) else as_search(question), folded)
+                found = check(question if is_in_order else as_search(question), folded)
             if any(verdict.lacked_resources for verdict in found.verdicts):
                 too_large.append(scope)
-            if line := describe_answers(title, found.verdicts, delays_of(request.model).unit):
-                yield from report(scope, found, line)
-            if line and scope.stall is not None:
-                yield from report(scope, decide(found, any_stall(request, found, folded, budgets.MAX_FOLDED_ZONES)), "")
+            if not (line := describe_answers(title, found.verdicts, delays.unit)):
+                continue
+
+            answers = [answer for verdict in found.verdicts for answer in _answers(known, scope, found, verdict)]
+            names = [verdict.property for verdict in found.verdicts] if is_in_order else []
+            report = Report(line, answers, _weaker_answers(scope, found), suffices_for=names)
+            if scope.stall is None:
+                yield report
+            else:
+                yield report._replace(found=found)
+                yield _for_any_stall(request, scope, found, folded)
+
+
+def _answers(known: Ledger, scope: EasierScope, found: Run, verdict: Verdict) -> list[Answer]:
+    """Return what one verdict adds to the ``known`` ones."""
+    request = known.request
+    if scope.stall is not None:
+        answer = _of_stall(request.model, scope, verdict)
+        if known.offer(*answer) is not None:
+            return [answer]
+    # The run of a CTL formula also says what cannot follow it, so it needs a replay even from a shorter stall.
+    answers = [] if verdict.property in known.runs else replayed(request, found, verdict)
+    return [answer for answer in answers if known.offer(*answer) is not None]
+
+
+def _of_stall(model: Model, scope: EasierScope, verdict: Verdict) -> Answer:
+    """The limit of a proof comes from the user's model and the scope, whatever the searched copy says of itself."""
+    assert scope.stall is not None
+    if has_run(verdict):  # a longer stall may allow a shorter one
+        return Answer(SHORTER_STALL, verdict.revise_search(is_shortest=False))
+    limits = tuple(stall_cutoffs(model, with_unit(model, scope.stall), verdict))
+    return Answer(replace(SHORTER_STALL, cutoffs=limits) if scope.is_enough or not limits else SHORTER_STALL, verdict)
+
+
+def _for_any_stall(request: Request, scope: EasierScope, found: Run, folded: FoldedSearch) -> Report:
+    evidence = [*any_stall(request, found, folded, budgets.MAX_FOLDED_ZONES)]
+    wider = decide(found, evidence)
+    proofs = [wider.verdict(piece.folded.property) for piece in evidence if isinstance(piece, ForAnyStall)]
+    answers = [Answer(THE_MODEL, proof) for proof in proofs]
+    return Report("", answers, _weaker_answers(scope, wider), found=wider, folded=folded.result)
+
+
+def _weaker_answers(scope: EasierScope, found: Run) -> list[tuple[str, WeakerAnswer]]:
+    decided = (verdict for verdict in found.verdicts if verdict.outcome in (Outcome.HOLDS, Outcome.VIOLATED))
+    return [(verdict.property, _weaker_answer(scope, verdict)) for verdict in decided]
+
+
+def _weaker_answer(scope: EasierScope, verdict: Verdict) -> WeakerAnswer:
+    """The answer names the parameters of its scope, so its qualifier leaves them out."""
+    if EARLY_TIMEOUTS in scope.changes:
+        others = (one for one in verdict.assumptions if one.kind is not AssumptionKind.EARLY_TIMEOUTS)
+        verdict = verdict.revise_proof(assumptions=tuple(others))
+    if scope.stall is not None:
+        limits = tuple(cutoff for cutoff in verdict.bounded_by if cutoff.kind is not CutoffKind.STALL)
+        verdict = revise_limits(verdict, BoundedBy(verdict.property, limits))
+    whole = "; ".join(filter(None, (verdict.short_qualifier, describe_failover(verdict))))
+    qualifier = detail(whole, _limits_of(verdict))
+    return WeakerAnswer(scope.changes, verdict.outcome is Outcome.HOLDS, qualifier)
+
+
+def _limits_of(verdict: Verdict) -> str:
+    """Return the limits of a verdict, and which runs it leaves out, apart from those with endless ties."""
+    assumptions = tuple(one for one in verdict.assumptions if one.kind is not AssumptionKind.TIES_STOP)
+    return verdict.revise_proof(assumptions=assumptions).short_qualifier

@@ -1,24 +1,22 @@
-"""The side search that decides *termination*, or any "eventually P", by zones that end at the first leader, or at P.
+"""Decides *termination*, or any "eventually P", by zones that end at the first leader, or at P.
 
 No counterexample meets the goal, so this stand-in has all of them, and each of its lassos is a run of the model.
 It gets a whole check (``plan.py``), whose tests of ties, starvation and bounds are thus about all runs that matter.
 It hides whatever follows the goal. So it answers only its own property, and says nothing of model errors or dead code.
 """
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 from contextlib import suppress
 
 from conclave.base.errors import ModelFault, ModelMistake
-from conclave.checking import budgets
 from conclave.checking.asking.background import Background
-from conclave.checking.asking.findings import is_finding
+from conclave.checking.asking.ledger import is_finding
 from conclave.checking.asking.log import asking_all
 from conclave.checking.asking.search import Check, FoldedSearch
 from conclave.checking.claims import evidence_of
 from conclave.checking.decision import carried, decide
 from conclave.checking.evidence import Carries, Evidence, Relation, StandIn, Unasked, Widened
-from conclave.checking.scopes.answers import SideAnswers
-from conclave.checking.scopes.side_search import CheckScope, Need, Report, SideSearch, Situation
+from conclave.checking.scopes.report import Answer, CheckScope, Report
 from conclave.checking.time_method import allows_zones
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.semantics.requests.forecast import Budget
@@ -30,11 +28,11 @@ from conclave.semantics.results.verdict import Outcome, Run, Verdict
 RUNS_UNTIL_GOAL = StandIn(Relation.UNDER_APPROXIMATION, confirms=Carries.PROOFS | Carries.PROBABILITY | Carries.TIES)
 """Each run that it leaves out satisfies the property, whatever the scheduler and chance do after the goal."""
 
-_NAME = "up to the goal"
+UP_TO_THE_GOAL = "up to the goal"
 
 
-def _with_goals(request: Request) -> list[str]:
-    """Return the properties to search for. A side search has the first limits, so it cannot answer ``--wider``."""
+def with_goals(request: Request) -> list[str]:
+    """Return the properties to search for. An attempt has the first limits, so it cannot answer ``--wider``."""
     if request.question.wider > 1 or not allows_zones(request):
         return []
     from conclave.checking.verdicts.goals import goal_of
@@ -48,54 +46,21 @@ def _may_skip_errors(request: Request) -> bool:
     return request.question.is_interactive and not request.selection.errors
 
 
-def _can_end_check(request: Request) -> bool:
-    return _may_skip_errors(request) and 0 < len(_with_goals(request)) == len(request.selection.names)
+def can_end_check(request: Request) -> bool:
+    """Return whether each property has a goal."""
+    return _may_skip_errors(request) and 0 < len(with_goals(request)) == len(request.selection.names)
 
 
-def _need_for_all(situation: Situation) -> Need:
-    is_due = situation.progress is None or situation.elapsed > budgets.SECONDS_ALONE
-    return Need.NOW if is_due else Need.NOT_YET
-
-
-def _need_for_some(situation: Situation) -> Need:
-    """The user's question goes on in any case, so only the first answer may take much of its time."""
-    if situation.progress is None or situation.cores >= budgets.CORES_FOR_ALL_SEARCHES:
-        return _need_for_all(situation)
-    elapsed = situation.elapsed
-    if elapsed <= budgets.SECONDS_BEFORE_GOALS:
-        return Need.NOT_YET
-    is_urgent = _NAME in situation.silent and elapsed < budgets.URGENT_GOAL_SECONDS and situation.cores > 1
-    has_turn = (elapsed - budgets.SECONDS_BEFORE_GOALS) % budgets.GOAL_PERIOD_SECONDS < 1
-    return Need.NOW if is_urgent or has_turn else Need.NONE
-
-
-def _work(request: Request, check: CheckScope) -> Iterator[Report | Verdict]:
-    from conclave.checking.asking.serialization import to_bytes
-
-    answers = SideAnswers()
-    settled: set[str] = set()
-
-    def report(line: str) -> Report:
-        data = to_bytes(answers), to_bytes(None)
-        return Report(line, set(), set(), *data, answers.refuted, proved=frozenset(settled))
-
-    def take(verdict: Verdict) -> Iterator[Report | Verdict]:
-        if verdict.is_proof:
-            answers.of_goals[verdict.property] = verdict
-        else:
-            answers.add_run(verdict)
-            yield verdict
-        yield report(f"{_title(verdict.property)}: {_describe(verdict)}")
-
+def search_until_goals(request: Request, check: CheckScope) -> Iterator[Report]:
     proofs: list[tuple[Request, Run]] = []
-    for name in _with_goals(request):
+    for name in with_goals(request):
         question = request.for_properties([name]).with_policy(ends_at_goal=True, prefers_zones=True)
         question = question.with_tactics(budget=Budget())
         with suppress(ModelMistake, ModelFault):  # the user's question reports these
             with asking_all(_title(name)):
                 found = check(question, FoldedSearch())
             if (verdict := answer_of(question, found)) is not None:
-                yield from take(verdict)
+                yield _report(verdict)
                 if verdict.is_proof:
                     proofs.append((question, found))
 
@@ -103,9 +68,12 @@ def _work(request: Request, check: CheckScope) -> Iterator[Report | Verdict]:
         with asking_all(_title(*question.properties)):
             verdict = answer_of(question, _widened(question, found, check))
         if verdict is not None:
-            if verdict.is_proof and _may_skip_errors(request):
-                settled.add(verdict.property)
-            yield from take(verdict)
+            is_finished = verdict.is_proof and _may_skip_errors(request)
+            yield _report(verdict)._replace(finished=[verdict.property] if is_finished else [])
+
+
+def _report(verdict: Verdict) -> Report:
+    return Report(f"{_title(verdict.property)}: {_describe(verdict)}", [Answer(RUNS_UNTIL_GOAL, verdict)])
 
 
 def answer_of(question: Request, found: Run) -> Verdict | None:
@@ -132,17 +100,11 @@ def _widened(question: Request, found: Run, check: CheckScope) -> Run:
     return decide(widening.result, wider_limits(widening, run_check))
 
 
-def proofs_of_goals(
-    request: Request, result: Run, proofs: Mapping[str, Verdict], easier: Mapping[str, Verdict]
-) -> Iterator[Evidence]:
-    """Fill in what the user's question has left open, and replace a narrower ◐, such as an ``easier`` one."""
+def proofs_of_goals(request: Request, result: Run, proof: Verdict) -> Iterator[Evidence]:
+    """Fill in what the user's question has left open, and turn its ◐ into a ✓."""
     unknown = {verdict.property for verdict in result.verdicts if verdict.outcome is Outcome.UNKNOWN}
-    for name, proof in proofs.items():
-        limits = result.verdict(name).bounded_by
-        is_easier = name in easier and limits == easier[name].bounded_by
-        is_wider = bool(limits) and (is_easier or not proof.bounded_by)
-        if name not in unknown and not is_wider:
-            continue
+    name = proof.property
+    if name in unknown or (result.verdict(name).bounded_by and not proof.bounded_by):
         yield Widened(proof, proof.widening, is_demanded=True)
         if NO_MODEL_ERROR.name in unknown and _may_skip_errors(request):
             yield Unasked(NO_MODEL_ERROR.name)
@@ -150,7 +112,7 @@ def proofs_of_goals(
 
 
 def _title(name: str) -> str:
-    return "up to the first leader" if name == "termination" else _NAME
+    return "up to the first leader" if name == "termination" else UP_TO_THE_GOAL
 
 
 def _describe(verdict: Verdict) -> str:
@@ -160,17 +122,3 @@ def _describe(verdict: Verdict) -> str:
     if verdict.bounded_by:
         limits += f" {describe_cutoffs(verdict.bounded_by)}"
     return f"{verdict.sign} {verdict.property} holds{', but vacuously' if verdict.vacuous else limits}"
-
-
-ALL_UNTIL_GOAL = SideSearch(
-    _NAME,
-    need=_need_for_all,
-    work=_work,
-    applies=_can_end_check,
-    seconds_afterwards=budgets.SECONDS_AFTERWARDS,
-    has_same_scope=True,
-)
-"""Each property has a goal, so this search can end the check."""
-SOME_UNTIL_GOAL = ALL_UNTIL_GOAL._replace(
-    need=_need_for_some, applies=lambda request: bool(_with_goals(request)) and not _can_end_check(request)
-)

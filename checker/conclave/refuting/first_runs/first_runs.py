@@ -8,7 +8,7 @@ from conclave.base.deadline import OutOfTime, interruptible
 from conclave.base.errors import ModelFault, ModelMistake
 from conclave.base.numerals import plural
 from conclave.base.work import unmetered
-from conclave.checking.asking.findings import is_finding, report_finding
+from conclave.checking.asking.ledger import is_finding, report_finding
 from conclave.checking.asking.log import asking, logged
 from conclave.checking.asking.simplest import is_much_shorter
 from conclave.checking.evidence import Carries, Evidence, RelatedAnswer, SimplerRun

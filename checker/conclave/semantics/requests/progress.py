@@ -61,6 +61,11 @@ class Progress:
     describe_growth: Callable[[], str] = str
     """Says which number has kept growing in a search of actors, if any. That repeats a long history."""
 
+    @property
+    def is_milestone(self) -> bool:
+        """Whether every machine makes this report, after the same work."""
+        return not (self.activity or self.is_between_milestones or self.has_all_states)
+
 
 ProgressCallback = Callable[[Progress], None]
 

@@ -11,7 +11,7 @@ from dataclasses import replace
 
 from conclave.base.deadline import Cause
 from conclave.base.errors import ModelMistake
-from conclave.checking.asking.attempt import Attempt
+from conclave.checking.asking.abandoning import Abandonable
 from conclave.checking.asking.log import asking
 from conclave.checking.time_method import time_method
 from conclave.language.data.sizes import open_sizes, resized, size_overrides
@@ -33,8 +33,8 @@ class UnboundedFirst:
     def __init__(self, request: Request, search: Callable[[Request], Run]) -> None:
         self._request = request
         self._search = search
-        self._bounded_search = Attempt()
-        self._unbounded_search = Attempt()
+        self._bounded_search = Abandonable()
+        self._unbounded_search = Abandonable()
         self._budget = Budget(has_many_states=True)
         self._large = _LARGE
         if time_method(request).is_by_zones:  # near a ``within``, they decide little

@@ -17,7 +17,7 @@ from conclave.base.thresholds import threshold
 from conclave.base.work import is_metered
 from conclave.checking.adapters.explorer.obsolete_proof import ObsoleteProof
 from conclave.checking.adapters.explorer.tiers import reporting_once
-from conclave.checking.asking.attempt import Attempt
+from conclave.checking.asking.abandoning import Abandonable
 from conclave.checking.asking.log import logged_search, note_abandoned
 from conclave.checking.asking.unknown import failing_at, ran_out_of_memory
 from conclave.checking.verdicts.states import violation_verdict
@@ -45,7 +45,7 @@ class DroppingCheck:
     def __init__(self, request: Request, check: Callable[..., Run]) -> None:
         self._request = reporting_once(request)
         self._check = check
-        self._full_search = Attempt()
+        self._full_search = Abandonable()
         self._has_tried = False
         self._pending: tuple[ObsoleteProof, TransitionSystem] | None = None
         self._reduced: TransitionSystem | None = None

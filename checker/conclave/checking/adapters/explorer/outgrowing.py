@@ -5,7 +5,7 @@ from contextlib import suppress
 
 from conclave.base.deadline import OutOfTime, interruptible
 from conclave.checking import budgets
-from conclave.checking.asking.attempt import Attempt
+from conclave.checking.asking.abandoning import Abandonable
 from conclave.checking.asking.unknown import failing_at
 from conclave.language.data.sizes import Overflow
 from conclave.semantics.requests.progress import Progress
@@ -18,7 +18,7 @@ from conclave.semantics.traces.trace import Trace
 def check_unless_outgrown(request: Request, check: Callable[[Request], Run]) -> Run:
     """Return the result of ``check``, or the overflow of an ``int``. That of a capacity goes to the listener."""
     budget = request.tactics.budget
-    search = Attempt()
+    search = Abandonable()
     trials = {0}
     predicted: Trace | None = None
 

@@ -10,7 +10,7 @@ from collections.abc import Callable
 from typing import TYPE_CHECKING
 
 from conclave.base.deadline import deadline_scope, without_deadlines
-from conclave.checking.asking.attempt import Attempt
+from conclave.checking.asking.abandoning import Abandonable
 from conclave.checking.asking.log import logged_search, note_abandoned
 from conclave.language.classes.bytecode import is_user_class
 from conclave.language.faults.partial_sends import last_sent_variables
@@ -76,7 +76,7 @@ class _Turns:
         self._patience = PATIENCE * (_USER_SHARE if is_user_class(type(request.model)) else 1)
         self._tabulation: Tabulation | None = None
         self.tabled: TabledSystem | None = None
-        self.compilation = Attempt()
+        self.compilation = Abandonable()
         self.meter = Meter(_FIRST_REVIEW_SHARE * PATIENCE, self._review, work=request.tactics.budget.compiled)
 
     def _review(self) -> None:

@@ -4,6 +4,7 @@ from collections.abc import Callable, Iterator
 from contextlib import suppress
 from typing import TYPE_CHECKING
 
+from conclave.base.work import tallying
 from conclave.checking.asking.background import Background, key_of
 from conclave.checking.asking.log import asking
 from conclave.language.model import Model
@@ -18,7 +19,7 @@ class Ahead[T]:
 
     def __init__(self, name: str, work: Callable[[int], T]) -> None:
         self._name = name
-        self._work = work
+        self._work = tallying(None)(work)  # the agenda must not notice which process does it
         self._task: Task | None = None
         self._background = Background()
 

@@ -11,7 +11,7 @@ from conclave.base.thresholds import threshold
 from conclave.checking.adapters.explorer.zones.check import ZoneCheck, without_dead_rules
 from conclave.checking.adapters.explorer.zones.findings import MANY_ZONES
 from conclave.checking.asking.background import Background
-from conclave.checking.asking.findings import report_finding
+from conclave.checking.asking.ledger import report_finding
 from conclave.checking.asking.log import logged_search
 from conclave.checking.decision import decide, has_run
 from conclave.checking.evidence import Tried

@@ -1,23 +1,23 @@
 """How a check of zones ends once it has a violation."""
 
-import time
 from dataclasses import replace
+from math import inf
 
 import pytest
 
 from conclave.base.deadline import Cause, Deadline
+from conclave.checking import budgets
+from conclave.checking.agenda.agenda import Agenda
+from conclave.checking.agenda.table import RANDOM_RUNS
 from conclave.checking.asking.supervisor import Supervisor
 from conclave.checking.asking.unknown import all_unknown
 from conclave.checking.run_engine import run_engine
-from conclave.checking.scopes import beside
-from conclave.checking.scopes.random_runs import RANDOM_RUNS
-from conclave.checking.scopes.side_search import Need, Situation
 from conclave.explaining.advice.advise import advise
 from conclave.refuting.timed.timed_runs import TimedRuns
-from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
 from conclave.semantics.requests.widening import WIDENING_SECONDS
 from conclave.semantics.results.verdict import Stop
+from tests.checking.agenda.pacing import only, work
 from tests.checking.scopes.heartbeats import FOLDS
 
 NEVER = 500
@@ -28,46 +28,29 @@ def refuted():
     return run_engine(Request(FOLDS(), properties=["uniqueness"], widening_seconds=0))
 
 
-class SteppedSupervisor(Supervisor):
-    """Lets the test call the listener, since polls go by the real clock."""
-
-    def listening(self, listener):
-        self.listener = listener
-        return super().listening(listener)
-
-
 @pytest.fixture
 def check(monkeypatch, refuted):
     monkeypatch.setenv(WIDENING_SECONDS, "0.01")
     monkeypatch.setattr(TimedRuns, "verdicts", lambda *_, steps: [refuted.verdict("uniqueness")])
+    monkeypatch.setattr(budgets, "HEAD_START_WORK", 0.0)
 
     def check(found_at=5, engine="auto", is_interactive=True, **fields):
-        """Return the result and the last second of an endless search, beside which a run finds two leaders."""
+        """Return the result and the work of an endless search, during which a run finds two leaders."""
         now = 0
 
         def search(question, name):
             nonlocal now
             while now < NEVER:
                 now += 1
-                if now == found_at:  # this starts the runs, and no later progress has their find replayed
-                    question.listener.on_progress(Progress(""))
-                while now == found_at and not shown:
-                    time.sleep(0.01)
-                    supervisor.listener()
-                supervisor.listener()
+                work(question, 1.0)
             return all_unknown(question, name, Stop(Cause.INCONCLUSIVE, "endless"))
 
-        monkeypatch.setattr(beside, "side_searches", lambda _: [RANDOM_RUNS])
-        shown = []
-        request = Request(
-            FOLDS(), threads=2, is_single=True, is_interactive=is_interactive, on_easier_answer=shown.append, **fields
-        )
-        supervisor = SteppedSupervisor(request, lambda: now)
-        searches = beside.SideSearches(request, engine, lambda scope, ask, _: ask(scope, engine), search, supervisor)
-        with supervisor.supervising():
-            with searches.running():
-                searches.go_on_after(searches.ask(searches.request, engine))
-            return searches.conclude(), now
+        request = Request(FOLDS(), threads=1, is_single=True, is_interactive=is_interactive, **fields)
+        supervisor = Supervisor(request, lambda: 0)
+        agenda = Agenda(request, engine, lambda scope, ask, _: ask(scope, engine), search, supervisor)
+        # It begins at the milestone after its start, and its report counts at the next.
+        with only(RANDOM_RUNS._replace(start=(found_at or inf) - 2)), supervisor.supervising():
+            return agenda.check(), now
 
     return check
 
@@ -98,13 +81,9 @@ def test_a_run_that_refutes_all_that_was_asked_ends_the_check(check):
     assert now == 5 and [*result.violated] == ["uniqueness"] and not result.lacked_resources
 
 
-@pytest.mark.parametrize(
-    ("cores", "elapsed", "limit", "begin"),
-    [(2, 3, None, True), (1, 3, None, False), (1, 11, None, True), (1, 3, 5, True)],
-)
-def test_timed_runs_leave_the_only_core_to_a_short_search(cores, elapsed, limit, begin):
-    situation = Situation(elapsed, limit, Progress(""), (), {}, has_violation=False, cores=cores)
-    assert (RANDOM_RUNS.need(situation) is Need.NOW) == begin
+def test_a_short_check_starts_no_attempt(monkeypatch):
+    monkeypatch.delattr(Supervisor, "task")
+    assert run_engine(Request(FOLDS(crashes=1), is_single=True, widening_seconds=0), "auto").violated
 
 
 def test_late_advice_looks_for_no_race(refuted, monkeypatch):

@@ -7,7 +7,7 @@ a small model more than its whole check. The alternatives are:
 * with durations, a search that skips ignored messages (``adapters/explorer/dropping.py``);
 * with durations and a bound, the copy without bounds (``adapters/auto/unbounded_first.py``);
 * with durations, larger sizes if a timed run needs them (``sizes/sizing.py``, ``adapters/explorer/outgrowing.py``);
-* with stalls, the answers of the easier scopes (``scopes/beside.py``).
+* with stalls, the answers of the attempts (``agenda/``).
 
 The decision falls in a callback, deep in the compiler or between two slices of a search. An exception carries it out,
 so that the layers in between need no result for "abandoned".
@@ -22,8 +22,8 @@ class _Abandoned(BaseException):
     """No ``Exception``, which the layers in between would report as an error of the model."""
 
 
-class Attempt:
-    """A ``with`` block that ``abandon`` leaves. Attempts may be nested."""
+class Abandonable:
+    """A ``with`` block that ``abandon`` leaves. Such blocks may be nested."""
 
     def __enter__(self) -> Self:
         return self

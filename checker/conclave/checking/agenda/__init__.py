@@ -1,0 +1,23 @@
+"""Lets cheaper searches, the *attempts*, take turns with the user's question, and says when they are enough.
+
+Start with ``table.py``, which has a row for each attempt, and ``stopping.py``, which has the rule for the end.
+``agenda.py`` watches the user's question, and ``turns.py`` gives turns to the attempts that have begun (``member.py``).
+``standing.py`` keeps what they have reported, and ``conclusion.py`` adds that to the result.
+The searches themselves are in ``scopes/``, and the workers belong to ``asking/supervisor.py``.
+
+The clock of the agenda is the work of the user's question (``base/work.py``), so that the marks depend neither on the
+speed of the machine nor on its cores. For example, a model with stalls has used 2 nominal seconds. At its next
+milestone, the attempt "shorter stalls" begins, with a share of 1. From then on, each milestone grants it as much work
+as the question has done since the last. The question waits until that is done, and then the reports from within that
+work count. An idle core lets a worker run ahead, which saves the wait, but makes no report count sooner.
+
+With ``--seconds``, the marks may depend on the machine, and no time is spent on waiting: each report counts when it
+arrives, and an attempt also begins by the clock.
+
+To add an attempt:
+
+1. Write a generator of ``Report`` (``scopes/report.py``). It has to report its progress to the request, which ends its
+   turn if it shares the process, and to ``spend`` its work, for which the question waits.
+2. Give each verdict the ``StandIn`` that it is about, and list that in ``tests/stand_ins/test_declarations.py``.
+3. Add a row to ``table.py``, and one to ``tests/checking/agenda/test_table.py``: a model that needs the attempt.
+"""

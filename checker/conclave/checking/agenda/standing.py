@@ -1,0 +1,83 @@
+"""How a check stands: the reports that have counted so far. Shares and the rule for the end read nothing else."""
+
+from collections import Counter
+from collections.abc import Collection
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING
+
+from conclave.checking.asking.ledger import Ledger
+from conclave.checking.evidence import Tried
+from conclave.semantics.results.verdict import Run
+from conclave.semantics.results.weaker import Trial, TrialKind, WeakerAnswer
+
+if TYPE_CHECKING:
+    from conclave.checking.scopes.report import Report
+
+
+@dataclass
+class Standing:
+    """ledger: has the verdicts of the attempts, and the findings of the user's question.
+
+    sampled: the properties that the first runs have refuted.
+    work: that of the user's question, at its last milestone.
+    reports: by name, for each attempt that applies.
+    widest: the last check with a proof that the ledger has taken.
+    refuted_at: the work at the first violation.
+    is_hopeless: whether the user's question has run out of memory, or is unlikely to end within ``--seconds``.
+    """
+
+    ledger: Ledger
+    sampled: Collection[str] = ()
+    work: float = 0.0
+    reports: dict[str, list[Report]] = field(default_factory=dict)
+    widest: Run | None = None
+    refuted_at: float | None = None
+    is_hopeless: bool = False
+
+    def count(self, name: str, report: Report) -> None:
+        self.reports[name].append(report)
+        for stand_in, verdict in report.answers:
+            kept = self.ledger.offer(stand_in, verdict, name)
+            if kept is not None and kept.is_proof and report.found is not None:
+                self.widest = report.found
+
+    def has_heard(self, name: str) -> bool:
+        return bool(self.reports.get(name))
+
+    def awaits(self, name: str) -> bool:
+        """Return whether an attempt applies, but has no report yet."""
+        return name in self.reports and not self.reports[name]
+
+    @property
+    def all_reports(self) -> list[Report]:
+        return [report for reports in self.reports.values() for report in reports]
+
+    @property
+    def refuted(self) -> set[str]:
+        return {*self.sampled, *self.ledger.refuted}
+
+    @property
+    def answered(self) -> set[str]:
+        return {*self.ledger.runs, *self.ledger.proofs}
+
+    def weaker_answers(self) -> dict[str, list[WeakerAnswer]]:
+        """Return them by property: first those of the more valuable attempt, and of these first the latest."""
+        answers: dict[str, list[WeakerAnswer]] = {}
+        for reports in self.reports.values():
+            for name, answer in (pair for report in reversed(reports) for pair in report.weaker):
+                answers.setdefault(name, []).append(answer)
+        return answers
+
+    def trials(self) -> list[Tried]:
+        """Return the last trials of each attempt. Runs with different seeds add up."""
+        amounts = Counter[tuple[str, Trial]]()
+        for reports in reversed(self.reports.values()):
+            last = {_slot(tried): tried for report in reports for tried in report.tried}
+            for name, trial in last.values():
+                amounts[name, trial._replace(amount=0)] += trial.amount
+        return [Tried(name, trial._replace(amount=amount)) for (name, trial), amount in amounts.items()]
+
+
+def _slot(tried: Tried) -> tuple[str, bool]:
+    """An attempt has one trial for each property, but a settled cluster one with stalls and one without."""
+    return tried.name, tried.trial.kind is TrialKind.SETTLED
