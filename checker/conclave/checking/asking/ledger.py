@@ -30,6 +30,11 @@ class Entry(NamedTuple):
     stand_in: StandIn
     finder: str
 
+    @property
+    def is_about_goal(self) -> bool:
+        """Whether it leaves out only what follows the goal of its property, and so has the limits of the question."""
+        return Carries.PROOFS in self.stand_in.confirms
+
 
 class Ledger:
     """The best verdicts on one request. The work gets ``request``, which reports here, and then to the caller."""
@@ -91,7 +96,7 @@ class Ledger:
 
 def _width(proof: Entry) -> tuple[bool, bool, bool]:
     """Of two proofs with limits, one for any stall is the wider, and else one within the limits of the question."""
-    return not proof.verdict.bounded_by, not names_stall(proof.verdict), proof.stand_in.cutoffs is None
+    return not proof.verdict.bounded_by, not names_stall(proof.verdict), proof.is_about_goal
 
 
 def names_stall(verdict: Verdict) -> bool:

@@ -37,7 +37,6 @@ from conclave.semantics.results.engine_names import AUTO, EXPLORER
 from conclave.semantics.results.limits import describe_bounds
 from conclave.semantics.results.missing_run import may_lack_run
 from conclave.semantics.results.safeguards import Safeguard
-from conclave.semantics.results.scope_text import Method
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
 
 
@@ -110,12 +109,10 @@ class _Widening:
             yield CutShort(found.interrupted)
 
     def _is_open(self, verdict: Verdict) -> bool:
-        """Early timeouts have a question of their own, which can prove any number."""
         if may_lack_run(verdict):
             lacks_times = self._lacks(verdict, CutoffKind.OFFSETS) or self._lacks(verdict, CutoffKind.SUSPENDS)
             return has_default_stall(self._first.model) or lacks_times
-        is_narrow = any(one.can_be_widened and one.kind is not CutoffKind.EARLY_TIMEOUTS for one in verdict.bounded_by)
-        return is_narrow and verdict.extent.method is not Method.EVERY_N
+        return verdict.is_narrow
 
     def _lacks(self, verdict: Verdict, kind: CutoffKind) -> bool:
         return any(cutoff.kind is kind for cutoff in cutoffs_of(self._first, verdict))

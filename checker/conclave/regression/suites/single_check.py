@@ -11,7 +11,7 @@ from dataclasses import replace
 
 from conclave.base.deadline import Cause
 from conclave.checking import budgets
-from conclave.checking.asking.attempt import Attempt
+from conclave.checking.asking.abandoning import Abandonable
 from conclave.checking.run_engine import run_engine
 from conclave.language.model import Model
 from conclave.language.timeouts.timing import timing_of
@@ -64,13 +64,13 @@ def decide_by_size(
 
 def unless_large(request: Request, check: Callable[[Request], Run]) -> Run | None:
     """Return the result of ``check``, or None once its search of the user's question has too many states."""
-    attempt = Attempt()
+    block = Abandonable()
 
     def watch(progress: Progress) -> None:
         if not progress.is_between_milestones and _is_large(progress.states, progress.unit == "zone"):
-            attempt.abandon("the exact search is large")
+            block.abandon("the exact search is large")
 
-    with attempt:
+    with block:
         result = check(request.with_listener(on_own_progress=watch))
         figures = result.figures  # the search may have ended between two reports
         if figures is None or result.interrupted or not _is_large(figures.states, figures.has_zones):
