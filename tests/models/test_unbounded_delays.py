@@ -102,12 +102,18 @@ def test_delays_lengthen_a_failover(name: str, delays: dict[str, Any], failover:
 
 
 @pytest.mark.parametrize("delays", [{"demotion": 2000}, large({"response": 100})], ids=str)
-def test_a_delay_may_also_be_shorter(delays: dict[str, int]) -> None:
+def test_a_delay_may_also_be_shorter(delays: dict[str, int], monkeypatch: pytest.MonkeyPatch) -> None:
     """The leader stops as early as it can, and both polls of the candidate are as late as they can be."""
-    figure = isolated_failover(Request(SHIPPED["client-go"](n=2, party_cuts=1, **delays)))
-    assert figure is not None and figure.failover is not None
+
+    def failover() -> Any:
+        figure = isolated_failover(Request(SHIPPED["client-go"](n=2, party_cuts=1, **delays)))
+        assert figure is not None and figure.failover is not None
+        return figure.failover.time
+
     longest_poll = 4400 + 2 * delays.get("response", 0)
-    assert figure.failover.time == 15000 + 2 * longest_poll - 1 - (2000 + 10000)
+    assert failover() == 15000 + 2 * longest_poll - 1
+    monkeypatch.setattr("conclave.language.quorums.stores_of", lambda _: ())  # now a leader works until it stops
+    assert failover() == 15000 + 2 * longest_poll - 1 - (2000 + 10000)
 
 
 def test_the_rule_for_shorter_delays_exists_only_with_a_delay() -> None:

@@ -91,9 +91,8 @@ def replay(script, real):
     waiting = set()
 
     def is_blocked(client):
-        assert not select.select([client.socket], [], [], 0)[0] or not answer(client.socket.recv(1 << 16, MSG_PEEK)), (
-            story
-        )
+        has_answer = select.select([client.socket], [], [], 0)[0] and answer(client.socket.recv(1 << 16, MSG_PEEK))
+        assert not has_answer, f"{story}\nPostgreSQL has answered, but the model waits"
         return admin.ask(f"SELECT pg_blocking_pids({client.pid})")["rows"] != [("{}",)]
 
     def has_ended(client):
