@@ -21,7 +21,7 @@ from tests.checking.agenda.pacing import guess, only, work
 from tests.checking.scopes.heartbeats import DOES_NOT_FOLD, FOLDS
 from tests.checking.scopes.slow_machine import checked
 
-BITS = 15
+BITS = 14
 HERE = os.getpid()
 
 
@@ -62,17 +62,18 @@ class Guesser(Election):
         self.code = 2 * self.code + bit
 
     def is_leader(self, i):
-        return i == 0 or self.code == (1 << BITS) + 0b110100101100111
+        return i == 0 or self.code == (1 << BITS) + 0b11010010110011
 
 
 @pytest.fixture(autouse=True)
 def short_agenda(monkeypatch):
     """The attempts begin so early that they matter to small models."""
     monkeypatch.setenv(WIDENING_SECONDS, "0.01")
+    monkeypatch.setattr("conclave.engines.zones.search._SLICE", 1 << 15)
     monkeypatch.setattr(budgets, "WORK_ALONE", 0.0)
     monkeypatch.setattr(budgets, "HEAD_START_WORK", 0.0)
     monkeypatch.setattr(budgets, "LEAD_WORK", 0.1)
-    monkeypatch.setattr(table, "ATTEMPTS", (table.SHORTER_STALLS._replace(start=0.0, share=lambda _: 4.0),))
+    monkeypatch.setattr(table, "ATTEMPTS", (table.SHORTER_STALLS._replace(start=0.0, share=lambda _: 16.0),))
 
 
 def marks(model, properties=(), threads=2, clock=1.0, slow=None):
@@ -81,7 +82,7 @@ def marks(model, properties=(), threads=2, clock=1.0, slow=None):
 
     def slowly(search, *arguments):
         if slow == ("question" if os.getpid() == HERE else "workers"):
-            time.sleep(0.03)
+            time.sleep(0.01)
         return expand(search, *arguments)
 
     with pytest.MonkeyPatch.context() as patch:

@@ -10,7 +10,6 @@ from conclave.base.deadline import ENDINGS, GaveUp, deferring_first_ctrl_c, inte
 from conclave.base.thresholds import threshold
 from conclave.base.work import Tally, tallying
 from conclave.checking import budgets
-from conclave.checking.agenda.conclusion import concluded
 from conclave.checking.agenda.standing import Standing
 from conclave.checking.asking.abandoning import Abandonable
 from conclave.checking.asking.follow_up import Ask
@@ -67,7 +66,10 @@ class Agenda:
         with deferring_first_ctrl_c():
             if self._is_long:
                 self._count_last_reports(result)
-            result = concluded(self._request, result, self._standing, self._stop)
+            if self._is_long or self._standing.ledger.runs:
+                from conclave.checking.agenda.conclusion import concluded
+
+                result = concluded(self._request, result, self._standing, self._stop)
             for verdict in result.verdicts:
                 report_finding(self._request, verdict)
         return result

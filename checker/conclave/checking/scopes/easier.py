@@ -80,7 +80,8 @@ def _of_stall(model: Model, scope: EasierScope, verdict: Verdict) -> Answer:
     assert scope.stall is not None
     if has_run(verdict):  # a longer stall may allow a shorter one
         return Answer(SHORTER_STALL, verdict.revise_search(is_shortest=False))
-    limits = tuple(stall_cutoffs(model, with_unit(model, scope.stall), verdict))
+    cutoffs = stall_cutoffs(model, with_unit(model, scope.stall), verdict)
+    limits = tuple(replace(cutoff, stall=scope.stall) for cutoff in cutoffs)
     return Answer(replace(SHORTER_STALL, cutoffs=limits) if scope.is_enough or not limits else SHORTER_STALL, verdict)
 
 
