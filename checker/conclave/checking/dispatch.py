@@ -12,9 +12,7 @@ For real code, a ``CodeChecker`` comes between the first two. It may take live r
 
 from functools import partial
 
-from conclave.checking.asking.log import call_engine
-from conclave.checking.engine import engines
-from conclave.checking.sizes.unrolling import unsized_loops
+from conclave.checking.engine import call_engine, engines
 from conclave.language.data.loop_sizes import loop_sizes
 from conclave.language.data.sizes import open_sizes
 from conclave.semantics.requests.checker import Checker, CodeChecker
@@ -45,6 +43,8 @@ def check_with_open_sizes(request: Request, name: str) -> Run:
 
 def search_with_sizes(request: Request, name: str) -> Run:
     """Repeat an engine's ``check`` until the open sizes suffice."""
+    from conclave.checking.sizes.unrolling import unsized_loops
+
     has_loops = loop_sizes(request.model) or (name in (EXPLORER, POR) and unsized_loops(request.model))
     if not open_sizes(request.model) and not has_loops:
         return call_engine(request, name)

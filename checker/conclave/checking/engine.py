@@ -13,6 +13,7 @@ from importlib.util import find_spec
 from pkgutil import iter_modules
 from typing import Any, ClassVar
 
+from conclave.checking.asking.log import logged_search
 from conclave.language.formulas.formula import Formula
 from conclave.language.model import Model
 from conclave.language.parameter_text import shown_parameters
@@ -107,6 +108,11 @@ def engines() -> Mapping[str, Engine]:
         import_module(f"{package.__name__}.{folder.name}.engine")
     by_name = {cls.name: cls() for cls in _named_subclasses(Engine)}  # type: ignore[type-abstract]
     return dict(sorted(by_name.items(), key=lambda item: (item[0] != EXPLORER, item[0])))
+
+
+def call_engine(request: Request, engine: str) -> Run:
+    """Ask an engine once, and add a row to ``--plan``."""
+    return logged_search(engine, engines()[engine].check, request)
 
 
 def engine_option_names() -> set[str]:

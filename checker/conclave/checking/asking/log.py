@@ -11,7 +11,6 @@ from dataclasses import dataclass, replace
 
 from conclave.base.stopwatch import Lap, timing
 from conclave.checking.cutoffs import with_cutoffs
-from conclave.checking.engine import engines
 from conclave.language.data.sizes import size_overrides
 from conclave.language.data.variant import Variant, variant_of
 from conclave.language.model import Model
@@ -109,13 +108,6 @@ def note_marks(result: Run, question: str, marked: Iterable[Verdict] | None = No
     changed = (one for one in (result.verdicts if marked is None else marked) if one.sign != last.get(one.property))
     changes = tuple(MarkChange(verdict.property, verdict.sign, question) for verdict in changed)
     return replace(result, mark_changes=result.mark_changes + changes) if changes else result
-
-
-def call_engine(request: Request, engine: str) -> Run:
-    with logged(engine, request.model) as entry:
-        result = engines()[engine].check(request)
-    _enter(result, entry)
-    return result
 
 
 def logged_search(engine: str, search: Callable[[Request], Run], request: Request) -> Run:

@@ -27,8 +27,7 @@ from conclave.semantics.results.limits import LimitKind, chosen_among
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 
 if TYPE_CHECKING:
-    from conclave.checking.beyond.sample import WalkReport, WalksBeyond
-    from conclave.checking.beyond.unbounded_search import Unbounded
+    from conclave.checking.beyond.sample import Unbounded, WalkReport, WalksBeyond
 
 
 def beyond_horizon(check: Check) -> Iterator[Evidence]:
@@ -103,7 +102,8 @@ def _look_beyond(request: Request, result: Run, background: Background, is_brief
     names = _names_to_test(request, result)
     if not names or not _may_look_beyond(request):
         return
-    from conclave.checking.beyond.unbounded_search import Unbounded, check_unbounded, unbounded_evidence
+    from conclave.checking.beyond.sample import Unbounded
+    from conclave.checking.beyond.unbounded_search import check_unbounded, unbounded_evidence
 
     is_over = result.interrupted or request.deadline.is_over
     unbounded = Unbounded() if is_over else check_unbounded(request, result, names)

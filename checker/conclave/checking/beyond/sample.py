@@ -1,10 +1,15 @@
 """What the walks in the interpreter depend on, and how they end. It imports little, since a check begins with it."""
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
 from typing import NamedTuple
 
 from conclave.checking.asking.background import Key, key_of
+from conclave.language.data.sizes import size_overrides
 from conclave.language.model import Model
+from conclave.semantics.results.safeguards import Safeguard
+from conclave.semantics.results.verdict import Outcome, Run, Verdict
+from conclave.semantics.traces.trace import Trace
 
 WALKS = "walks"
 RANDOM_RUNS = "random runs"
@@ -23,6 +28,40 @@ class WalksBeyond(NamedTuple):
     ranges: Mapping[str, int]
     is_brief: bool
     has_walks: bool = True
+
+
+@dataclass(frozen=True)
+class Unbounded:
+    """What the search of the copy has shown. By default, there was none."""
+
+    run: Run | None = None
+    is_interrupted: bool = False
+    is_cut_short: bool = False
+
+    @property
+    def verdicts(self) -> Sequence[Verdict]:
+        return () if self.run is None else self.run.verdicts
+
+    @property
+    def ranges(self) -> dict[str, int]:
+        """The sizes that extend the same ranges in a lifted model."""
+        sizes = {} if self.run is None else size_overrides(self.run.model)
+        return {name: size for name, size in sizes.items() if name.startswith("range ")}
+
+    @property
+    def counterexamples(self) -> dict[str, Trace]:
+        """They count once the lifted model has repeated them."""
+        failed = (v for v in self.verdicts if v.outcome in (Outcome.VIOLATED, Outcome.MODEL_ERROR))
+        return {verdict.property: verdict.trace for verdict in failed if verdict.trace is not None}
+
+    @property
+    def holding(self) -> dict[str, Verdict]:
+        """The properties that no saturated run violates. That need not be a proof."""
+        return {v.property: v for v in self.verdicts if v.is_proof or Safeguard.INEXACT_GAPS in v.safeguards}
+
+    @property
+    def proved(self) -> list[str]:
+        return [verdict.property for verdict in self.verdicts if verdict.is_proof and not verdict.horizon]
 
 
 class WalkReport(NamedTuple):

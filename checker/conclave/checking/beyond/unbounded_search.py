@@ -1,12 +1,12 @@
 """Decides what holds up to the horizon on the copy without bounds, unless that has far more states."""
 
-from collections.abc import Collection, Iterator, Sequence
-from dataclasses import dataclass
+from collections.abc import Collection, Iterator
 
 from conclave.base.deadline import Cause, GaveUp
 from conclave.base.errors import ModelMistake
 from conclave.checking import budgets
 from conclave.checking.asking.follow_up import follow_up
+from conclave.checking.beyond.sample import Unbounded
 from conclave.checking.beyond.unbounded_copy import unbounded_copy
 from conclave.checking.decision import extends
 from conclave.checking.evidence import (
@@ -18,50 +18,13 @@ from conclave.checking.evidence import (
     Ran,
 )
 from conclave.checking.sizes.sizing import check_with_sizing
-from conclave.language.data.sizes import size_overrides
 from conclave.language.timeouts.parameters import AUTOMATIC, RESOLUTION
 from conclave.language.timeouts.settling import tying_timeouts
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.notes import DetailNote
-from conclave.semantics.results.safeguards import Safeguard
 from conclave.semantics.results.scope_text import early_timeouts_suffix
-from conclave.semantics.results.verdict import Outcome, Run, Verdict
-from conclave.semantics.traces.trace import Trace
-
-
-@dataclass(frozen=True)
-class Unbounded:
-    """What the search of the copy has shown. By default, there was none."""
-
-    run: Run | None = None
-    is_interrupted: bool = False
-    is_cut_short: bool = False
-
-    @property
-    def verdicts(self) -> Sequence[Verdict]:
-        return () if self.run is None else self.run.verdicts
-
-    @property
-    def ranges(self) -> dict[str, int]:
-        """The sizes that extend the same ranges in a lifted model."""
-        sizes = {} if self.run is None else size_overrides(self.run.model)
-        return {name: size for name, size in sizes.items() if name.startswith("range ")}
-
-    @property
-    def counterexamples(self) -> dict[str, Trace]:
-        """They count once the lifted model has repeated them."""
-        failed = (v for v in self.verdicts if v.outcome in (Outcome.VIOLATED, Outcome.MODEL_ERROR))
-        return {verdict.property: verdict.trace for verdict in failed if verdict.trace is not None}
-
-    @property
-    def holding(self) -> dict[str, Verdict]:
-        """The properties that no saturated run violates. That need not be a proof."""
-        return {v.property: v for v in self.verdicts if v.is_proof or Safeguard.INEXACT_GAPS in v.safeguards}
-
-    @property
-    def proved(self) -> list[str]:
-        return [verdict.property for verdict in self.verdicts if verdict.is_proof and not verdict.horizon]
+from conclave.semantics.results.verdict import Outcome, Run
 
 
 def check_unbounded(request: Request, bounded: Run, names: Collection[str]) -> Unbounded:

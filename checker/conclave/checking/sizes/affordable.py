@@ -5,6 +5,9 @@ from conclave.checking.time_method import time_method
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome, Run
 
+MAX_CAPACITY = 128
+"""The largest capacity of a queue, bag or link."""
+
 
 def affordable_states(has_zones: bool) -> int:
     return budgets.AFFORDABLE_ZONES if has_zones else budgets.AFFORDABLE_STATES

@@ -12,7 +12,7 @@ from functools import partial
 from conclave.base.deadline import Cause
 from conclave.base.errors import ModelMistake
 from conclave.checking import budgets
-from conclave.checking.asking.log import call_engine
+from conclave.checking.asking.follow_up import Ask
 from conclave.checking.asking.search_sequence import SearchSequence, StandInSearch, may_be_vacuous
 from conclave.checking.asking.spurious import SPURIOUS
 from conclave.checking.claims import evidence_of
@@ -74,9 +74,9 @@ class CannotSaturate(Exception):
     """No number qualifies, or another one grows, too."""
 
 
-def check_saturated(request: Request, sized: Sized) -> Run:
+def check_saturated(request: Request, sized: Sized, ask: Ask) -> Run:
     """The model is saturated. Raises ``CannotSaturate``."""
-    return _Saturation(request, sized).check()
+    return _Saturation(request, sized, ask).check()
 
 
 class _Saturation:
@@ -84,9 +84,10 @@ class _Saturation:
 
     _numbers: GrowingNumbers
 
-    def __init__(self, request: Request, sized: Sized) -> None:
+    def __init__(self, request: Request, sized: Sized, ask: Ask) -> None:
         self._request = request
         self._sized = sized
+        self._ask = ask
         self._sequence = SearchSequence(request)
         self._gaps = SATURATED_GAPS
         if request.question.is_follow_up:  # the first question has shown what is vacuous
@@ -173,7 +174,7 @@ class _Saturation:
             with suppress(NoConcreteRun, ReplayError):  # the real numbers do not have a model error of the search
                 question = request.about(model).with_tactics(gaps=gaps)
                 counts_far = numbers.has_other_counter and room > WIDE_INT
-                found = _search(affordable(question) if counts_far else question, numbers)
+                found = _search(affordable(question) if counts_far else question, numbers, self._ask)
                 if counts_far and is_unaffordable(found):
                     raise CannotSaturate
                 return found
@@ -225,7 +226,7 @@ def with_real_numbers(model: Model, room: int) -> Model:
     raise CannotSaturate
 
 
-def _search(request: Request, numbers: GrowingNumbers) -> Run:
+def _search(request: Request, numbers: GrowingNumbers, ask: Ask) -> Run:
     assert request.tactics.gaps is not None
     gaps = request.tactics.gaps
 
@@ -246,7 +247,7 @@ def _search(request: Request, numbers: GrowingNumbers) -> Run:
 
     on_verdict = None if request.listener.on_verdict is None else report
     return for_real_numbers(
-        call_engine(request.with_listener(on_verdict=on_verdict, on_partial_result=report_partial), EXPLORER)
+        ask(request.with_listener(on_verdict=on_verdict, on_partial_result=report_partial), EXPLORER)
     )
 
 

@@ -1,12 +1,15 @@
 """Chooses how far the compiler unrolls each ``while`` loop; see ``language/data/loop_sizes.py``."""
 
+import ast
 from collections.abc import Mapping
 from contextlib import suppress
 
 from conclave.base.errors import ModelFault, ModelMistake
+from conclave.language.data.domains import Domain, is_unbounded
 from conclave.language.data.loop_sizes import MAX_WHILE_ITERATIONS, with_whole_loops
 from conclave.language.data.sizes import INITIAL_SIZE, Overflow, resized, size_overrides
 from conclave.language.model import Model
+from conclave.semantics.frontend.source import body_of, node_position
 from conclave.semantics.interpreter.instrumented import instrumentation
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.interpreter.subject import Traits
@@ -50,3 +53,39 @@ def _iterations_of_last_step(trace: Trace) -> dict[str, int]:
 
 def _with_headroom(iterations: int) -> int:
     return min(iterations + iterations // 4, MAX_WHILE_ITERATIONS)
+
+
+def reject_open_iteration(model: Model) -> None:
+    """Raise ``ModelMistake`` if a method enumerates a type of open size: the result would depend on the size."""
+    classes = [cls for cls in type(model).__mro__ if cls not in Model.__mro__]
+    names = {
+        name
+        for cls in classes
+        for name, value in vars(cls).items()
+        if isinstance(value, Domain) and name not in model.variables and is_unbounded(value)
+    }
+    if not names:
+        return
+
+    for cls in classes:
+        body, file = body_of(cls)
+        for node in (node for method in body if isinstance(method, ast.FunctionDef) for node in ast.walk(method)):
+            for used in _iterated(node):
+                if isinstance(used, ast.Attribute) and used.attr in names:
+                    problem = f"{ast.unparse(used)} has no end of values, so that they cannot be listed or counted"
+                    remedy = "use a Range in place of int, and give each collection its capacity= or most="
+                    raise ModelMistake(problem, remedy, node_position(used, file))
+
+
+def _iterated(node: ast.AST) -> list[ast.expr]:
+    """Return the operands of ``node`` that may be used as whole collections."""
+    match node:
+        case ast.For(iter=over) | ast.comprehension(iter=over) | ast.Starred(value=over) | ast.Assign(value=over):
+            return [over]
+        case ast.AnnAssign(value=ast.expr() as over):
+            return [over]
+        case ast.Compare(comparators=operands):
+            return operands
+        case ast.Call(func=function, args=arguments) if ast.unparse(function) != "isinstance":
+            return arguments
+    return []

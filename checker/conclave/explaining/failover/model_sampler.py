@@ -23,8 +23,8 @@ from conclave.checking import budgets
 from conclave.checking.lifted.lifting import extensible_ranges, lift_by, passes_bound
 from conclave.checking.questions import with_finer_tick
 from conclave.checking.settled_start import from_settled
-from conclave.checking.sizes.sizing import MAX_CAPACITY, reject_open_iteration
-from conclave.checking.sizes.unrolling import with_room_for_loops
+from conclave.checking.sizes.affordable import MAX_CAPACITY
+from conclave.checking.sizes.unrolling import reject_open_iteration, with_room_for_loops
 from conclave.checking.time_method import time_method
 from conclave.engines.search.exploration import compile_for_search
 from conclave.engines.search.restored_runs import FullLink

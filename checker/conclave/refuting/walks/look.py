@@ -21,8 +21,7 @@ from conclave.base.errors import ModelFault
 from conclave.checking import budgets
 from conclave.checking.asking.background import Background
 from conclave.checking.asking.log import logged
-from conclave.checking.beyond.sample import RANDOM_RUNS, WalkReport, WalksBeyond, walks_key
-from conclave.checking.beyond.unbounded_search import Unbounded
+from conclave.checking.beyond.sample import RANDOM_RUNS, Unbounded, WalkReport, WalksBeyond, walks_key
 from conclave.checking.decision import decide
 from conclave.checking.evidence import (
     Carries,
