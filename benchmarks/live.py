@@ -14,8 +14,8 @@ from typing import Any
 from unittest.mock import patch
 
 from benchmarks import page
-from conclave.checking.loading.find_model import find_model
 from conclave.language.parameter_text import instantiate, parse_parameters
+from conclave.loading.find_model import find_model
 from conclave.semantics.requests.request import Request
 from conclave.systems.actors.sandbox import without_collector
 from conclave.systems.programs.live.binding import LiveSystem, live_behavior

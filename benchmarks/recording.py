@@ -24,9 +24,9 @@ from conclave.base.worker import Worker, wait_for_message
 from conclave.checking.adapters.auto.worker import SerializedVerdict, start_engine
 from conclave.checking.dispatch import dispatch
 from conclave.checking.engine import engines
-from conclave.checking.loading.find_model import find_model
 from conclave.command.main import build_parser
 from conclave.language.parameter_text import instantiate, parse_parameters
+from conclave.loading.find_model import find_model
 from conclave.semantics.native.kernels.load_kernels import load_kernels
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request

@@ -75,12 +75,12 @@ def pytest_configure(config: pytest.Config) -> None:
     # seeded test depend on the tests that are collected with it.
     providers.is_local_module_file = lambda path: False
 
-    from conclave.checking.loading import dependencies
+    from conclave.loading import dependencies
 
     # As if every file had changed since: no test is answered by what an earlier check has found.
     dependencies._STARTED_NS = 0
 
-    from conclave.checking import budgets
+    from conclave.deciding import budgets
 
     # Trials would slow down every test with a violation. Tests of advice ask for the fixture `trials`.
     budgets.TRIAL_WORK = budgets.TIMED_TRIAL_WORK = 0
@@ -153,6 +153,6 @@ def short_audit(monkeypatch: pytest.MonkeyPatch) -> None:
 def trials() -> Iterator[None]:
     """Let all trials of advice finish."""
     with pytest.MonkeyPatch.context() as patch:
-        patch.setattr("conclave.checking.budgets.TRIAL_WORK", 600)
-        patch.setattr("conclave.checking.budgets.TIMED_TRIAL_WORK", 600)
+        patch.setattr("conclave.deciding.budgets.TRIAL_WORK", 600)
+        patch.setattr("conclave.deciding.budgets.TIMED_TRIAL_WORK", 600)
         yield

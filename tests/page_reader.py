@@ -15,10 +15,10 @@ from unittest.mock import patch
 import pytest
 
 from conclave import assert_holds
-from conclave.checking.loading.find_model import unload_edited
 from conclave.command.common import EXIT_FAILED, EXIT_OK, EXIT_USAGE
 from conclave.command.main import main
 from conclave.language.model import Model
+from conclave.loading.find_model import unload_edited
 from tests import random_cases
 from tests.editing import edited
 

@@ -45,7 +45,7 @@ NEVER_SAMPLED = (
     "tests/stand_ins/",
     # Zones against ticks.
     "tests/engines/zones/",
-    "tests/checking/sizes/test_saturated_gaps.py::test_numbered_heartbeats",
+    "tests/deciding/sizes/test_saturated_gaps.py::test_numbered_heartbeats",
     "tests/checking/verdicts/test_unexpired_timeouts.py",
     "tests/durations/test_bad_luck.py",
     "tests/durations/test_forced_ties.py",

@@ -263,7 +263,7 @@ def test_one_function_changes_the_limits_of_a_proof() -> None:
 
     assert functions_that_call(sets_limits, "bounded_by") == {
         "semantics/results/verdict.py::revise_proof",  # only as its callers say
-        "checking/decision.py::revise_limits",
+        "deciding/decision.py::revise_limits",
         "semantics/results/verdict.py::as_unknown",  # what remains is no proof
         # These copy the limits of proofs into a summary: of several proofs, or of a time without a leader.
         "checking/settings/answer.py::_add_formula",
@@ -279,7 +279,7 @@ def test_only_the_decision_exchanges_a_proof_for_a_wider_one() -> None:
         return ast.unparse(call.func).endswith(".with_proof") and "revise_limits(" not in ast.unparse(call)
 
     assert functions_that_call(exchanges_proof, "with_proof") == {
-        "checking/decision.py::_with_evidence",
+        "deciding/decision.py::_with_evidence",
         "semantics/results/verdict.py::within_first_limits",  # it goes back to the narrower proof
     }
 
@@ -291,16 +291,16 @@ def test_the_decision_asks_no_engine_and_no_clock() -> None:
         "dataclasses.",
         "functools.",
         "typing.",
-        "conclave.checking.evidence.",
+        "conclave.deciding.evidence.",
         "conclave.semantics.results.",
     )
-    imports = modules()["conclave.checking.decision"].imports
+    imports = modules()["conclave.deciding.decision"].imports
     assert {name for name in imports if not name.startswith(allowed)} == {"conclave.language.properties.NO_MODEL_ERROR"}
 
 
 def test_no_verdict_depends_on_the_number_of_a_version() -> None:
     files = files_below("checking", "refuting", "explaining")
-    deciding = (one for one in files if not one.file.startswith("checking/loading/"))
+    deciding = (one for one in files if not one.file.startswith("loading/"))
     assert [one.file for one in deciding if re.search(r'"0\.\d+\.\d+"|version_key', one.text)] == []
 
 

@@ -4,8 +4,8 @@ import pytest
 
 from benchmarks import first_runs
 from benchmarks.process import ROOT, Failed
-from conclave.checking.asking.log import PlanEntry
 from conclave.command.show_plan import plan_table
+from conclave.deciding.asking.log import PlanEntry
 from conclave.language.data.variant import AS_WRITTEN
 
 

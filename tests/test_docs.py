@@ -24,9 +24,9 @@ from pathlib import Path
 import pytest
 
 from conclave.checking.engine import engines
-from conclave.checking.loading.find_model import shipped_models
 from conclave.command.common import EXIT_FAILED, EXIT_OK
 from conclave.command.main import main
+from conclave.loading.find_model import shipped_models
 from tests import random_cases, toolchains
 from tests.page_reader import TOP, Block, Reader
 from tests.published.figures import FILES as PUBLISHED

@@ -14,12 +14,12 @@ from typing import Any
 
 import pytest
 
-from conclave.checking.loading.find_model import find_model, name_of, shipped_models
 from conclave.command.show_scope import named_lines, phrases_by_subject
-from conclave.explaining.faults.faults import GENERAL, NO_FAULT, Fault, why_refused
-from conclave.explaining.hints.idle_parameters import idle_parameters
+from conclave.diagnosing.faults.faults import GENERAL, NO_FAULT, Fault, why_refused
+from conclave.diagnosing.hints.idle_parameters import idle_parameters
 from conclave.language.parameter_text import instantiate
 from conclave.language.timeouts.competition import present_timing
+from conclave.loading.find_model import find_model, name_of, shipped_models
 from conclave.regression.suites.check_suites import SuiteOptions, check_one
 from conclave.regression.suites.suite import Configuration, read_suite, suite_files
 from conclave.semantics.requests.memory_limit import default_memory

@@ -7,8 +7,8 @@ from pathlib import Path
 import pytest
 
 from conclave.base.thresholds import LOW_THRESHOLDS
-from conclave.checking.loading.find_model import find_model
 from conclave.checking.run_engine import run_engine
+from conclave.loading.find_model import find_model
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome
 from tests.engines.confluence.protocols import observed_protocols, pinned_protocol

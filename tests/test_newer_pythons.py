@@ -11,10 +11,10 @@ import pytest
 
 from conclave import check
 from conclave.base.errors import ModelMistake
-from conclave.checking.loading.find_model import find_model
 from conclave.engines.every_n.translation.operators import special_method
 from conclave.engines.every_n.validation.sizes import _lines
 from conclave.language.classes.bytecode import uses_in
+from conclave.loading.find_model import find_model
 from conclave.semantics.interpreter.rebinder import Rebinder
 from conclave.systems.actors.line_tracer import lines_of, user_functions
 from conclave.systems.actors.predicates import truth_of

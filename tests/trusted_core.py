@@ -67,7 +67,7 @@ class Door(NamedTuple):
     reason: str
 
 
-_RUNS = "``only_runs`` (``checking/evidence.py``) lets no proof through."
+_RUNS = "``only_runs`` (``deciding/evidence.py``) lets no proof through."
 _REPLAY = "The callers take only a verdict with a run. Without one, they prove nothing."
 _SIZES = "The search notices an overflow by itself, and a ◐ names each bound that Conclave has chosen."
 _WORDS = "It returns only words."
@@ -86,15 +86,17 @@ DOORS = {
     ),
     "refuting/growth/pumping.py": Door("find_pump fullest_slot PumpingResult Climb SHORT_CLIMB MAX_VALUE", _SIZES),
     "refuting/growth/timed_growth.py": Door("find_timed_growth", _SIZES),
-    "explaining/hints/growth_text.py": Door("describe_growth describe_largest with_advice", _WORDS),
-    "explaining/hints/lints.py": Door("lint_model reading_notes", _WORDS),
-    "explaining/hints/recovery.py": Door("recovery_notes", _WORDS),
-    "explaining/hints/replaced_faults.py": Door("faults_without_super", _WORDS),
-    "explaining/why/why_temporal.py": Door("explain_lasso explain_dead_end explain_bad_prefix describe_true", _WORDS),
-    "explaining/hints/idle_parameters.py": Door(
-        "with_idle_parameters", "``without_new_proofs`` (``checking/asking/extras.py``) checks its result."
+    "diagnosing/hints/growth_text.py": Door("describe_growth describe_largest with_advice", _WORDS),
+    "diagnosing/hints/lints.py": Door("lint_model reading_notes", _WORDS),
+    "diagnosing/hints/recovery.py": Door("recovery_notes", _WORDS),
+    "diagnosing/hints/replaced_faults.py": Door("faults_without_super", _WORDS),
+    "engines/counterexamples/wording.py": Door(
+        "explain_lasso explain_dead_end explain_bad_prefix describe_true", _WORDS
     ),
-    "explaining/faults/untried.py": Door(
+    "diagnosing/hints/idle_parameters.py": Door(
+        "with_idle_parameters", "``without_new_proofs`` (``deciding/asking/extras.py``) checks its result."
+    ),
+    "diagnosing/faults/untried.py": Door(
         "untried_faults untried_in faults_to_add UntriedFaults", "It proposes faults. An answer names those it covers."
     ),
 }

@@ -19,19 +19,19 @@ from conclave.base.cores import usable_cores
 from conclave.base.errors import ConclaveError, UsageError
 from conclave.base.worker_pool import WorkerPool
 from conclave.checking.dispatch import dispatch
-from conclave.checking.loading.find_model import find_model, violated_by_mistake
-from conclave.checking.questions import first_question
 from conclave.checking.run_engine import run_engine
 from conclave.command.manual.gallery_suites import RunArguments
 from conclave.command.reports.run_picture import result_picture
 from conclave.command.reports.sequence.layout import PHONE_WIDTH
 from conclave.command.reports.standalone.standalone_page import standalone_page
 from conclave.command.show_verdicts import shown_verdicts
+from conclave.deciding.questions import first_question
 from conclave.explaining.example_runs import find_example
 from conclave.explaining.shrinking.simplification import simplify_traces
 from conclave.language.parameter_text import instantiate, parse_parameters
 from conclave.language.timeouts.timing import TooManyTicks
 from conclave.language.timers import has_instants
+from conclave.loading.find_model import find_model, violated_by_mistake
 from conclave.semantics.compiler.reuse import reusing_systems
 from conclave.semantics.native.kernels.load_kernels import load_kernels
 from conclave.semantics.requests.memory_limit import default_memory

@@ -23,11 +23,11 @@ from conclave.base.errors import UsageError
 from conclave.base.local_ray import start_local_ray
 from conclave.base.ray_cluster import RayCluster, _require_listener, open_cluster, require_same_version
 from conclave.base.worker import WorkerKilled
-from conclave.checking.loading.find_model import find_model
 from conclave.command.common import EXIT_FAILED, EXIT_OK, EXIT_USAGE
 from conclave.command.main import main
 from conclave.engines.search.cluster import ray_workers
 from conclave.engines.search.cluster.ray_workers import RayWorkers
+from conclave.loading.find_model import find_model
 from tests.base import ray_home
 from tests.command.counter_suite import MODEL, SUITE
 from tests.editing import edited

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from conclave.base.sent_files import PACKAGE, SentFiles, local_path
-from conclave.checking.loading.find_model import files_read, find_model, unload_edited
+from conclave.loading.find_model import files_read, find_model, unload_edited
 
 MODEL = """
 from conclave import Model, Range, Var, rule

@@ -6,7 +6,7 @@ import pytest
 
 from conclave import Election, Map, Param, check, rule
 from conclave.base.errors import InternalError
-from conclave.checking.evidence import BoundedBy, Carries, RelatedAnswer, SimplerRun, Widened
+from conclave.deciding.evidence import BoundedBy, Carries, RelatedAnswer, SimplerRun, Widened
 from conclave.explaining.shrinking import simplification
 from conclave.semantics.results.cutoffs import Cutoff, CutoffKind
 from conclave.semantics.results.verdict import Outcome, Verdict
@@ -43,7 +43,7 @@ def test_a_hint_cannot_turn_a_violation_into_a_proof(monkeypatch):
     def claim(_, result):
         return replace(result, verdicts=(PROOF,))
 
-    monkeypatch.setattr("conclave.explaining.faults.deposals.with_deposals", claim)
+    monkeypatch.setattr("conclave.explaining.deposals.with_deposals", claim)
     with pytest.raises(InternalError, match="changed the verdict on uniqueness"):
         check(AllLead, properties="uniqueness")
 

@@ -3,12 +3,12 @@
 import pytest
 
 from conclave import Among, Election, Instant, Map, Param, Range, check, initial, rule, timeout
-from conclave.checking import budgets
 from conclave.checking.agenda.table import SOME_UNTIL_GOAL
-from conclave.checking.decision import decide
 from conclave.checking.further import initial_goals
 from conclave.checking.run_engine import run_engine
-from conclave.checking.time_method import time_method
+from conclave.deciding import budgets
+from conclave.deciding.decision import decide
+from conclave.deciding.time_method import time_method
 from conclave.refuting.first_runs.first_runs import take_first_runs
 from conclave.refuting.first_runs.orderly import OrderlyRun
 from conclave.refuting.walks.stepper import LOOK_UP

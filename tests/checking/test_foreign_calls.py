@@ -6,11 +6,11 @@ from runpy import run_path
 import pytest
 
 from conclave.base.errors import ModelMistake
-from conclave.checking.asking.background import Background
-from conclave.checking.asking.search import Check
 from conclave.checking.beyond.revision import start_first_walks
-from conclave.checking.beyond.sample import WalksBeyond, walks_key
 from conclave.checking.run_engine import run_engine
+from conclave.deciding.asking.background import Background
+from conclave.deciding.asking.search import Check
+from conclave.deciding.lifted.walks import WalksBeyond, walks_key
 from conclave.semantics.requests.request import Request
 
 SOURCE = """

@@ -16,11 +16,11 @@ import pytest
 
 from conclave import UNLIMITED
 from conclave.base.errors import UsageError
-from conclave.checking.loading.find_model import find_model, shipped_models
 from conclave.checking.run_engine import run_engine
 from conclave.language.data.sizes import with_large_sizes
 from conclave.language.model import Model, RuleAction
 from conclave.language.parameter_text import instantiate
+from conclave.loading.find_model import find_model, shipped_models
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.limits import ROOM_FOR_DUPLICATES

@@ -10,16 +10,16 @@ from random import Random
 import pytest
 
 from conclave.base.deadline import Cause
-from conclave.checking import budgets
 from conclave.checking.adapters.auto import unbounded_first
-from conclave.checking.asking.background import Background
-from conclave.checking.asking.follow_up import as_sample, follow_up
-from conclave.checking.asking.log import recording
-from conclave.checking.asking.search import Check
 from conclave.checking.dispatch import dispatch
 from conclave.checking.further import more_early_timeouts
 from conclave.checking.run_engine import run_engine
 from conclave.command.main import main
+from conclave.deciding import budgets
+from conclave.deciding.asking.background import Background
+from conclave.deciding.asking.follow_up import as_sample, follow_up
+from conclave.deciding.asking.log import recording
+from conclave.deciding.asking.search import Check
 from conclave.language.params import UNLIMITED
 from conclave.semantics.compiler.compile import Compiler
 from conclave.semantics.requests.progress import Progress

@@ -9,11 +9,11 @@ from conclave import Fifo, Model, rule, when
 from conclave.base.deadline import Deadline
 from conclave.base.stopwatch import COMPILATION, REDUCTIONS, Lap, recording_activities, seconds_in
 from conclave.checking.agenda.table import RACES, RANDOM_RUNS
-from conclave.checking.asking.supervisor import Supervisor
-from conclave.checking.asking.unknown import all_unknown, describe_preparation, out_of_time
 from conclave.checking.dispatch import dispatch
 from conclave.checking.run_engine import run_engine
 from conclave.command.show_unknown import unknown_text
+from conclave.deciding.asking.supervisor import Supervisor
+from conclave.deciding.asking.unknown import all_unknown, describe_preparation, out_of_time
 from conclave.semantics.requests.forecast import Budget
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request

@@ -3,10 +3,10 @@
 from dataclasses import replace
 
 from conclave import Election, Range, Var, check, rule, within
-from conclave.checking.asking.background import Background
-from conclave.checking.asking.search import Check
-from conclave.checking.decision import decide
 from conclave.checking.further.second_opinion import second_opinion
+from conclave.deciding.asking.background import Background
+from conclave.deciding.asking.search import Check
+from conclave.deciding.decision import decide
 from conclave.semantics.requests.request import Request
 
 

@@ -30,9 +30,9 @@ from conclave import (
     with_probability_1,
 )
 from conclave.base.deadline import Cause, Deadline
-from conclave.checking.asking.search_sequence import SearchSequence, StandInSearch
-from conclave.checking.evidence import Relation, StandIn
 from conclave.checking.run_engine import run_engine
+from conclave.deciding.asking.search_sequence import SearchSequence, StandInSearch
+from conclave.deciding.evidence import Relation, StandIn
 from conclave.semantics.requests.request import Request
 
 pytestmark = pytest.mark.soundness

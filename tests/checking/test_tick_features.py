@@ -4,9 +4,9 @@ import pytest
 
 from conclave.base.deadline import Cause, Deadline
 from conclave.checking.adapters.explorer.zones.check import check_with_zones
-from conclave.checking.asking.unknown import all_unknown
 from conclave.checking.run_engine import run_engine
-from conclave.checking.time_method import time_method
+from conclave.deciding.asking.unknown import all_unknown
+from conclave.deciding.time_method import time_method
 from conclave.engines.zones.automaton import Automaton
 from conclave.engines.zones.undecided import Undecided
 from conclave.semantics.requests.request import Request

@@ -13,19 +13,20 @@ from conclave.base.deadline import Cause, Deadline
 from conclave.base.errors import UsageError
 from conclave.base.process_memory import resident_bytes, with_descendants
 from conclave.base.sent_files import SentFiles
-from conclave.checking import budgets, timed_cluster
 from conclave.checking import run_engine as entry
+from conclave.checking import timed_cluster
 from conclave.checking.agenda.standing import Standing
-from conclave.checking.asking import cluster
-from conclave.checking.asking.ledger import Ledger
-from conclave.checking.asking.sent_request import SentRequest
-from conclave.checking.asking.supervisor import Supervisor
-from conclave.checking.asking.unknown import all_unknown
 from conclave.checking.dispatch import dispatch
-from conclave.checking.evidence import THE_MODEL, Tried
-from conclave.checking.loading.find_model import files_read, find_model
 from conclave.checking.run_engine import run_engine
 from conclave.checking.scopes.report import Answer, Report
+from conclave.deciding import budgets
+from conclave.deciding.asking import cluster
+from conclave.deciding.asking.ledger import Ledger
+from conclave.deciding.asking.sent_request import SentRequest
+from conclave.deciding.asking.supervisor import Supervisor
+from conclave.deciding.asking.unknown import all_unknown
+from conclave.deciding.evidence import THE_MODEL, Tried
+from conclave.loading.find_model import files_read, find_model
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome, Stop
 from conclave.semantics.results.weaker import Trial, TrialKind

@@ -6,8 +6,8 @@ import subprocess
 import sys
 from pathlib import Path
 
-from conclave.checking.loading.find_model import unload_edited
-from conclave.checking.loading.sibling_modules import forget_folders_under
+from conclave.loading.find_model import unload_edited
+from conclave.loading.sibling_modules import forget_folders_under
 
 MODEL = """
 from conclave import Model, Param, Range, Var, invariant, rule, when

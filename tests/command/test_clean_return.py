@@ -256,7 +256,7 @@ def test_the_command_writes_its_page_after_ctrl_c(tmp_path, monkeypatch):
             signal.raise_signal(signal.SIGINT)
         return result
 
-    monkeypatch.setattr("conclave.checking.sizes.sizing.suggest_sizes", interrupted)
+    monkeypatch.setattr("conclave.checking.sizing.suggest_sizes", interrupted)
     assert main(["explore", "ring", "n=2", "--output", str(tmp_path / "page.html")]) == 0
     assert (tmp_path / "page.html").exists()
 

@@ -27,9 +27,9 @@ from conclave import (
     when,
 )
 from conclave.base.extras import RAISE_BUGS
-from conclave.checking import budgets
 from conclave.command import progress
 from conclave.command.main import main
+from conclave.deciding import budgets
 from conclave.engines.audit.discrepancy import AuditError
 from conclave.explaining.shrinking import simplification
 from conclave.explaining.shrinking.simplification import simplify_traces
@@ -157,7 +157,7 @@ def test_json_and_python_keep_the_verdict(part, monkeypatch, capsys, caplog):
 
 def test_a_proof_keeps_its_status_and_the_line_goes_to_standard_error():
     script = (
-        "import sys, conclave.explaining.faults.untried as untried, conclave.command.main as command;"
+        "import sys, conclave.diagnosing.faults.untried as untried, conclave.command.main as command;"
         "untried.untried_faults = None; sys.exit(command.main(['run', 'chang-roberts', 'n=2', '--json']))"
     )
     done = subprocess.run([sys.executable, "-c", script], capture_output=True, text=True, check=False)

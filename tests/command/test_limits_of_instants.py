@@ -2,9 +2,9 @@
 
 import pytest
 
-from conclave.checking.loading.find_model import find_model
 from conclave.command.main import main
 from conclave.command.reports.live.simulator import StepSimulator
+from conclave.loading.find_model import find_model
 
 STAMP = """
 from conclave import *

@@ -6,9 +6,9 @@ import json
 
 import pytest
 
-from conclave.checking.loading.find_model import shipped_mistakes
 from conclave.command.common import EXIT_FAILED, EXIT_USAGE
 from conclave.command.main import main
+from conclave.loading.find_model import shipped_mistakes
 from conclave.models.bully import Bully
 
 

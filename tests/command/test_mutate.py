@@ -6,10 +6,10 @@ from pathlib import Path
 
 import pytest
 
-from conclave.checking.loading.find_model import find_model
 from conclave.command.common import EXIT_FAILED, EXIT_OK, EXIT_USAGE
 from conclave.command.main import main
 from conclave.command.reports.mutants_text import mutants_text
+from conclave.loading.find_model import find_model
 from conclave.regression.comparing.mutants import mutants_of
 from conclave.regression.comparing.mutation_testing import MutantResult, MutantStatus
 from tests.command.counter_suite import MODEL, SUITE

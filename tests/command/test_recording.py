@@ -6,9 +6,9 @@ from pathlib import Path
 
 import pytest
 
-from conclave.checking.loading.find_model import unload_edited
 from conclave.command.common import EXIT_FAILED, EXIT_OK, EXIT_USAGE
 from conclave.command.main import main
+from conclave.loading.find_model import unload_edited
 from tests.editing import edited, with_reasons
 
 MODEL = """\

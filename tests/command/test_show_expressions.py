@@ -8,11 +8,11 @@ from xml.etree import ElementTree
 
 import pytest
 
-from conclave.checking.loading.find_model import find_model
 from conclave.command.main import main
 from conclave.explaining.expressions.shown_values import shown_values
 from conclave.explaining.expressions.user_expressions import parse_expression
 from conclave.language.steps import Step
+from conclave.loading.find_model import find_model
 from conclave.semantics.traces.replay import replay
 
 MODELS = """from conclave import *

@@ -9,11 +9,11 @@ import pytest
 from conclave import check
 from conclave.base.deadline import Cause
 from conclave.base.text import Text
-from conclave.checking.asking.unknown import SMALLER, all_unknown, stop_with_remedy
-from conclave.checking.loading.find_model import find_model
 from conclave.command.main import build_parser, main
 from conclave.command.show_unknown import unknown_command
 from conclave.command.show_verdicts import verdicts_text
+from conclave.deciding.asking.unknown import SMALLER, all_unknown, stop_with_remedy
+from conclave.loading.find_model import find_model
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.reasons import (
     ON_DISK,

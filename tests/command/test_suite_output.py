@@ -5,8 +5,8 @@ from pathlib import Path
 
 import pytest
 
-from conclave.checking.loading.find_model import unload_edited
 from conclave.command.main import main
+from conclave.loading.find_model import unload_edited
 from tests.editing import edited
 
 SEAT = """

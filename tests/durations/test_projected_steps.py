@@ -4,12 +4,12 @@ from pathlib import Path
 
 import pytest
 
-from conclave.checking.loading.find_model import find_model
 from conclave.engines.confluence import variables
 from conclave.engines.confluence.ignored_messages import find_ignored
 from conclave.engines.search.exploration import compile_for_search
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import control_copy
+from conclave.loading.find_model import find_model
 from conclave.semantics.requests.request import Request
 
 DRAFTS = Path(__file__).parents[2] / "benchmarks/drafts"

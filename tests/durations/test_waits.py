@@ -9,10 +9,10 @@ from random import Random
 import pytest
 
 from conclave import Election, Map, Network, Param, check, receive, restart_timer, timeout, when, within
-from conclave.checking.asking.serialization import from_bytes, to_bytes
 from conclave.command.main import main
 from conclave.command.reports.live.simulator import StepSimulator
 from conclave.command.reports.standalone.standalone_page import embedded_explorer
+from conclave.deciding.asking.serialization import from_bytes, to_bytes
 from conclave.engines.counterexamples.confirm import shortest_bad_prefix
 from conclave.explaining.shrinking.simplification import simplify_traces
 from conclave.explaining.time_axis import TimeAxis

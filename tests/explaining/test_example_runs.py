@@ -8,12 +8,12 @@ import pytest
 
 from conclave import Election, Model, Range, Var, check, rule, when
 from conclave.base.deadline import Deadline
-from conclave.checking import budgets
-from conclave.checking.loading.find_model import find_model, shipped_models
 from conclave.command.main import main
 from conclave.command.reports.run_picture import result_picture
+from conclave.deciding import budgets
 from conclave.explaining.example_runs import find_example
 from conclave.language.parameter_text import instantiate, parse_parameters, shown_parameters
+from conclave.loading.find_model import find_model, shipped_models
 from conclave.semantics.results.example import Example
 from conclave.semantics.results.verdict import Run
 

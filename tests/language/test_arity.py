@@ -5,9 +5,9 @@ from pathlib import Path
 import pytest
 
 from conclave.base.errors import ModelMistake
-from conclave.checking.loading.find_model import find_model
 from conclave.language.diagnostics.warnings import warnings_of
 from conclave.language.model import Model
+from conclave.loading.find_model import find_model
 from conclave.semantics.requests.property_selection import select_properties
 from tests.editing import edited
 

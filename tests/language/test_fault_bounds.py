@@ -8,7 +8,7 @@ import pytest
 
 from conclave import UNLIMITED, Election, Map, Model, Param, Range, Var, fault, rule, when
 from conclave.checking.adapters.explorer.engine import ExplorerEngine
-from conclave.checking.loading.find_model import find_model
+from conclave.loading.find_model import find_model
 from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.requests.request import Request

@@ -23,10 +23,10 @@ from conclave import (
     timeout,
     when,
 )
-from conclave.checking.loading.find_model import find_model
 from conclave.command.main import main
-from conclave.explaining.faults.faults import faults_of
+from conclave.diagnosing.faults.faults import faults_of
 from conclave.language.model import Model, State
+from conclave.loading.find_model import find_model
 from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.interpreter.interpreter import Interpreter
 from tests.readings import differences

@@ -2,8 +2,8 @@
 
 from dataclasses import replace
 
-from conclave.checking.asking.follow_up import with_limits_of
-from conclave.checking.asking.serialization import from_bytes, to_bytes
+from conclave.deciding.asking.follow_up import with_limits_of
+from conclave.deciding.asking.serialization import from_bytes, to_bytes
 from conclave.language.data.sizes import size_overrides
 from conclave.language.data.stored_sizes import parse_stored_sizes, stored_sizes
 from conclave.language.data.variant import LeafCeiling, Variant, copy_model, variant_of

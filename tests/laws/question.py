@@ -18,10 +18,10 @@ import pytest
 from conclave import check
 from conclave.base.deadline import Deadline
 from conclave.checking.agenda import table
-from conclave.checking.loading.find_model import find_model
 from conclave.checking.run_engine import run_engine
 from conclave.errors import ConclaveWarning
 from conclave.language.timeouts.timing import timing_of
+from conclave.loading.find_model import find_model
 from conclave.semantics.requests.request import Request
 from conclave.semantics.requests.widening import WIDENING_SECONDS
 from conclave.semantics.results.assumptions import ON_TIME

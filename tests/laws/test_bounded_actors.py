@@ -6,7 +6,7 @@ from random import Random
 import pytest
 
 from conclave import check
-from conclave.checking.loading.find_model import find_model
+from conclave.loading.find_model import find_model
 from conclave.refuting.saved.replaying import replay_saved
 from conclave.refuting.saved.saved_run import read_saved_run, save
 from conclave.semantics.results.verdict import Outcome, Run

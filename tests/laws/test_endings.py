@@ -12,11 +12,11 @@ from functools import cache
 import pytest
 
 from conclave.base.deadline import Deadline
-from conclave.checking.loading.find_model import find_model
 from conclave.checking.plan import plan_of
 from conclave.checking.run_engine import run_engine
 from conclave.command.as_json import run_as_dict
 from conclave.language.parameter_text import instantiate, parse_parameters
+from conclave.loading.find_model import find_model
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome, VerdictBuilder
 from tests.laws import early_takeovers

@@ -4,9 +4,9 @@ from dataclasses import replace
 
 import pytest
 
-from conclave.checking.loading.find_model import find_model
 from conclave.language.election import leads_over_links
 from conclave.language.quorums import needs_of_leader
+from conclave.loading.find_model import find_model
 from tests.editing import edited
 from tests.laws.question import VIOLATED, Figure, Question, answer
 from tests.laws.relations import assert_same_answer, require

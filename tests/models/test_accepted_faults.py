@@ -3,9 +3,9 @@
 import pytest
 
 from conclave import UNLIMITED, check
-from conclave.checking.loading.find_model import find_model, shipped_models
 from conclave.errors import UsageError
 from conclave.language.timeouts.timing import timing_of
+from conclave.loading.find_model import find_model, shipped_models
 from conclave.semantics.results.verdict import Outcome
 
 ONCE = [

@@ -13,10 +13,10 @@ from typing import Any
 
 import pytest
 
-from conclave.checking.loading.find_model import find_model
 from conclave.checking.run_engine import run_engine
 from conclave.engines.search.memory import memory_search
 from conclave.language.properties import NO_MODEL_ERROR
+from conclave.loading.find_model import find_model
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.model_properties import state_properties
 from conclave.semantics.results.verdict import Outcome, Run

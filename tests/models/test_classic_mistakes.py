@@ -5,8 +5,8 @@ from functools import cache
 
 import pytest
 
-from conclave.checking.loading.find_model import find_model
 from conclave.checking.run_engine import run_engine
+from conclave.loading.find_model import find_model
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome
 from tests.editing import edited

@@ -10,11 +10,11 @@ from typing import Any
 
 import pytest
 
-from conclave.checking.loading.find_model import find_model, shipped_mistakes, shipped_models
 from conclave.command.common import EXIT_FAILED
 from conclave.command.main import main
 from conclave.language.model import Model
 from conclave.language.parameter_text import parameters_from_keywords
+from conclave.loading.find_model import find_model, shipped_mistakes, shipped_models
 from conclave.semantics.results.verdict import Outcome
 from tests.models.verdicts import run_of
 from tests.random_cases import large

@@ -7,8 +7,8 @@ from typing import Any
 import pytest
 
 from conclave.base.errors import UsageError
-from conclave.checking.loading.find_model import find_model
 from conclave.language.parameter_text import instantiate, parse_parameters
+from conclave.loading.find_model import find_model
 from conclave.models.patroni_timed import PatroniTimed
 from tests.models.verdicts import refuted, run_of
 from tests.random_cases import large

@@ -8,8 +8,8 @@ from pathlib import Path
 import pytest
 
 from conclave import ANY, check
-from conclave.checking.loading.find_model import find_model
 from conclave.command.main import main
+from conclave.loading.find_model import find_model
 from conclave.regression.comparing.mutants import mutants_of
 from tests.random_cases import middle
 

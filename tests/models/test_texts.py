@@ -9,11 +9,11 @@ from typing import Any
 import pytest
 
 from conclave.base.errors import Position
-from conclave.checking.loading.find_model import shipped_mistakes, shipped_models
 from conclave.command.common import EXIT_FAILED
 from conclave.command.main import main
 from conclave.language.classes.time_inference import own_times
 from conclave.language.units import time_unit_of
+from conclave.loading.find_model import shipped_mistakes, shipped_models
 from conclave.semantics.traces.trace_text import format_position
 
 SHIPPED: dict[str, Any] = shipped_models() | shipped_mistakes()

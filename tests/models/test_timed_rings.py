@@ -3,8 +3,8 @@
 import pytest
 
 from conclave import Param, Range, Var, check, invariant
-from conclave.checking.loading.find_model import find_model, shipped_models
 from conclave.errors import UsageError
+from conclave.loading.find_model import find_model, shipped_models
 from conclave.models.chang_roberts_timed import ChangRobertsTimed
 from conclave.models.ring_timed import RingTimed
 

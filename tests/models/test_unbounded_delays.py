@@ -10,9 +10,9 @@ import pytest
 
 from conclave import check
 from conclave.checking.isolated_failover import isolated_failover
-from conclave.checking.loading.find_model import shipped_models
 from conclave.command.main import main
 from conclave.errors import ModelMistake
+from conclave.loading.find_model import shipped_models
 from conclave.semantics.requests.request import Request
 from tests.language.own_names import ROLES, derive
 from tests.random_cases import large

@@ -7,10 +7,10 @@ from contextlib import AbstractContextManager, nullcontext
 import pytest
 
 from conclave.base.errors import UsageError
-from conclave.checking.loading.find_model import shipped_mistakes
 from conclave.checking.run_engine import run_engine
 from conclave.language.model import Model
 from conclave.language.timers import has_instants
+from conclave.loading.find_model import shipped_mistakes
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome, Run
 

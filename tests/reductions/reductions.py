@@ -17,12 +17,12 @@ from conclave.checking.adapters.explorer.zones.check import ZoneCheck
 from conclave.checking.adapters.explorer.zones.eager import EagerFindings
 from conclave.checking.adapters.explorer.zones.findings import ZoneFindings
 from conclave.checking.adapters.explorer.zones.hulls import HullFindings
-from conclave.checking.asking.background import Background
-from conclave.checking.asking.search import FoldedSearch
-from conclave.checking.evidence import ForAnyStall
-from conclave.checking.questions import longest_stall, with_longer_stall
 from conclave.checking.run_engine import run_engine
 from conclave.checking.scopes.any_stall import any_stall
+from conclave.deciding.asking.background import Background
+from conclave.deciding.asking.search import FoldedSearch
+from conclave.deciding.evidence import ForAnyStall
+from conclave.deciding.questions import longest_stall, with_longer_stall
 from conclave.engines.search.restored_runs import FullLink
 from conclave.engines.zones.audit import random_walk
 from conclave.engines.zones.search import ZoneSearch

@@ -16,9 +16,9 @@ from typing import Any
 
 import pytest
 
-from conclave.checking.loading.dependencies import dependencies_of
-from conclave.checking.loading.find_model import find_model
-from conclave.checking.loading.sibling_modules import forget_folders_under
+from conclave.loading.dependencies import dependencies_of
+from conclave.loading.find_model import find_model
+from conclave.loading.sibling_modules import forget_folders_under
 from tests import random_cases
 from tests.command.features.commands import command
 

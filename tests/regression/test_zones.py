@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from conclave.checking.loading.find_model import find_model
+from conclave.loading.find_model import find_model
 from conclave.regression.comparing.by_rules import control_differences
 from conclave.regression.comparing.mutants import mutants_of
 from conclave.regression.comparing.mutation_testing import MutantStatus, baseline_from_original, run_mutant

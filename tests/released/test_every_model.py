@@ -1,6 +1,6 @@
 """Each shipped model has a stored run and a stored suite, so that no change to it alters their meaning unseen.
 
-If one of these fails after a correction, declare its migration in ``checking/loading/corrections.py``.
+If one of these fails after a correction, declare its migration in ``loading/corrections.py``.
 """
 
 import shutil
@@ -9,8 +9,8 @@ from pathlib import Path
 import pytest
 
 from conclave.base.version import version_key
-from conclave.checking.loading.corrections import corrections_of
-from conclave.checking.loading.find_model import find_model, shipped_models
+from conclave.loading.corrections import corrections_of
+from conclave.loading.find_model import find_model, shipped_models
 from conclave.language.parameter_text import instantiate, parameters_from_table
 from conclave.refuting.saved.migrating import migrated
 from conclave.refuting.saved.replaying import replay_saved

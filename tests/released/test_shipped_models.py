@@ -1,6 +1,6 @@
 """Shipped models are an interface: what a release recorded of them, and of classes derived from them, stays true.
 
-The exceptions are those in ``checking/loading/corrections.py``, of which ``conclave check`` tells.
+The exceptions are those in ``loading/corrections.py``, of which ``conclave check`` tells.
 """
 
 from __future__ import annotations
@@ -14,8 +14,8 @@ from pathlib import Path
 import pytest
 
 from conclave import check
-from conclave.checking.loading.corrections import CORRECTIONS, corrections_of
-from conclave.checking.loading.find_model import find_model
+from conclave.loading.corrections import CORRECTIONS, corrections_of
+from conclave.loading.find_model import find_model
 from conclave.command.common import EXIT_FAILED, EXIT_OK
 from conclave.command.main import main
 from conclave.language.stored_parameters import stored_parameters

@@ -9,8 +9,8 @@ from dataclasses import replace
 from math import inf
 from typing import Any
 
-from conclave.checking.decision import carried
-from conclave.checking.evidence import OfStandIn, StandIn
+from conclave.deciding.decision import carried
+from conclave.deciding.evidence import OfStandIn, StandIn
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.cutoffs import CutoffKind

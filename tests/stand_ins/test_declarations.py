@@ -8,8 +8,8 @@ from pathlib import Path
 import pytest
 
 import conclave
-from conclave.checking.decision import carries_of
-from conclave.checking.evidence import Carries, Relation
+from conclave.deciding.decision import carries_of
+from conclave.deciding.evidence import Carries, Relation
 
 pytestmark = pytest.mark.soundness
 

@@ -6,7 +6,7 @@ from functools import partial
 import pytest
 
 from conclave.checking.run_engine import run_engine
-from conclave.checking.sizes.saturation import SATURATED_GAPS, WITHIN_BOUND
+from conclave.deciding.sizes.saturation import SATURATED_GAPS, WITHIN_BOUND
 from conclave.language.data.lifted_bounds import is_saturated
 from conclave.language.data.sizes import own_int_sizes
 from conclave.semantics.results.cutoffs import CutoffKind

@@ -12,11 +12,11 @@ from uuid import uuid4
 import pytest
 
 from conclave import explore
-from conclave.checking.loading.find_model import find_model, shipped_mistakes, shipped_models
 from conclave.command.main import main
 from conclave.command.manual.gallery import model_sections
 from conclave.command.manual.gallery_suites import RunArguments, first_question_of
 from conclave.language.parameter_text import parse_parameters
+from conclave.loading.find_model import find_model, shipped_mistakes, shipped_models
 from tests.random_cases import some
 from website import gallery, gallery_exhibits
 from website.gallery import CHALLENGES, index_page, model_page, page_of_source, play_file, write_exhibits, write_gallery

@@ -5,8 +5,8 @@ from dataclasses import replace
 import pytest
 
 from conclave import Clocks, Election, Network, Param, Range, Var, check, invariant, receive, rule, timeout, when
-from conclave.checking.decision import decide
-from conclave.checking.evidence import BoundedBy, Carries, ForAnyStall, RelatedAnswer, Widened
+from conclave.deciding.decision import decide
+from conclave.deciding.evidence import BoundedBy, Carries, ForAnyStall, RelatedAnswer, Widened
 from conclave.semantics.results.covering import covers, is_lifted, shared_cutoffs
 from conclave.semantics.results.cutoffs import Cutoff, CutoffKind
 from conclave.semantics.results.limits import WITHOUT_FULL_LINKS, WITHOUT_MODEL_ERRORS, Limit, LimitKind

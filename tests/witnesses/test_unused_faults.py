@@ -22,10 +22,10 @@ from conclave import (
     when,
     within,
 )
-from conclave.checking.cutoffs import with_cutoffs
-from conclave.checking.decision import decide
-from conclave.checking.evidence import Carries, LookedBeyond, OfStandIn, RelatedAnswer, Relation, StandIn
 from conclave.checking.settings import scope
+from conclave.deciding.cutoffs import with_cutoffs
+from conclave.deciding.decision import decide
+from conclave.deciding.evidence import Carries, LookedBeyond, OfStandIn, RelatedAnswer, Relation, StandIn
 from conclave.semantics.results.cutoffs import CutoffKind
 from tests.witnesses.marks import marks
 

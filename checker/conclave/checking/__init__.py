@@ -1,26 +1,28 @@
 """How a question gets its verdicts: all that happens between a model's name and the engines, and back.
 
-Start with ``decision.py``, which says what ✓ and ◐ need, and ``plan.py``, which lists the questions of a check.
-``run_engine.py`` is the entry point, and ``_check_in_steps`` there has the steps in a row. A check goes this way:
+Start with ``deciding/decision.py``, which says what ✓ and ◐ need, and ``plan.py``, which lists the questions of a
+check. ``run_engine.py`` is the entry point, and ``_check_in_steps`` there has the steps in a row. A check goes this
+way:
 
-1. ``loading/`` finds the model. ``questions.py`` says which timing its parameters stand for, and
-   ``time_method.py`` how that time is searched. ``tick_features.py`` tells an *unknown* why not by zones.
+1. ``loading/`` finds the model. ``deciding/questions.py`` says which timing its parameters stand for, and
+   ``deciding/time_method.py`` how that time is searched. ``tick_features.py`` tells an *unknown* why not by zones.
    ``refuting/first_runs/`` takes a few runs by the interpreter, which find plain bugs and the first sizes.
-2. ``dispatch.py`` puts the user's question to an engine (``engine.py``, ``adapters/``), with the sizes from ``sizes/``.
-   ``verdicts/`` words its findings, and ``quantitative/`` adds bounds and probabilities.
-3. The questions in ``further/`` and ``beyond/`` search variants of the model, with ``asking/`` and ``lifted/``.
-   They yield evidence (``evidence.py``), as do ``timing/`` and ``knowledge/``.
-4. ``decision.py`` turns the answer and the evidence into verdicts, and ``cutoffs.py`` lists the limits of a search.
-   ``offsets.py`` finds out whether the offsets of wall clocks are among them, and ``race_limit.py`` whether races are.
-   ``suspend_lengths.py`` names the lengths that suspends have had.
+2. ``dispatch.py`` puts the user's question to an engine (``engine.py``, ``adapters/``), with the sizes from
+   ``deciding/sizes/``. ``verdicts/`` words its findings, and ``quantitative/`` adds bounds and probabilities.
+3. The questions in ``further/`` and ``beyond/`` search variants of the model, with ``deciding/asking/`` and
+   ``deciding/lifted/``. They yield evidence (``deciding/evidence.py``), as do ``deciding/timing/`` and
+   ``deciding/knowledge/``.
+4. ``deciding/decision.py`` turns the answer and the evidence into verdicts, and ``deciding/cutoffs.py`` lists the
+   limits of a search. ``deciding/offsets.py`` finds out whether the offsets of wall clocks are among them, and
+   ``race_limit.py`` whether races are. ``deciding/suspend_lengths.py`` names the lengths that suspends have had.
    ``settled_start.py`` says which checks can begin at a settled cluster, which limits all their proofs.
    ``scopes/`` repeats all this with other limits: narrower ones beside a long search, and wider ones after a ◐.
 
 This layer decides. ``refuting/`` only proposes counterexamples to it, and ``explaining/`` takes over once the verdicts
 stand. ``tests/trusted_core.py`` lists the doors to both, and the parts of this layer that only one tool's proofs trust.
 
-Any step may search a *stand-in* for the model (``asking/search_sequence.py``). ``claims.py`` says what a verdict about
-it claims, and ``decision.py`` which of these claims carry over.
+Any step may search a *stand-in* for the model (``deciding/asking/search_sequence.py``). ``deciding/claims.py`` says
+what a verdict about it claims, and ``deciding/decision.py`` which of these claims carry over.
 If clocks drift, ``drift/`` takes several copies of the model through steps 2 to 4.
 ``timed_cluster.py`` decides what a cluster does for a model with durations.
 ``zone_checkpoint.py`` keeps the searches of zones that ``--checkpoint`` saves.
@@ -28,9 +30,9 @@ If clocks drift, ``drift/`` takes several copies of the model through steps 2 to
 ``isolated_failover.py`` measures the time without a working leader while a fault isolates a node.
 ``verify_certificate.py`` checks a stored proof.
 
-What nobody has asked for has a limit in ``budgets.py``. Give a new search ``max_states``, or run it within
+What nobody has asked for has a limit in ``deciding/budgets.py``. Give a new search ``max_states``, or run it within
 ``spending`` (``base/work.py``). Either ends it at the same state on every machine, and with any number of threads.
-An allowance also has a backstop by the clock, and ``asking/backstops.py`` adds a note if that is reached.
+An allowance also has a backstop by the clock, and ``deciding/asking/backstops.py`` adds a note if that is reached.
 A ◐ that such a search could have changed is then *unknown*.
 
 With a time limit, a slow machine may say *unknown* where a fast one has a verdict. Its speed has further effects:

@@ -4,7 +4,7 @@ For a model of rules whose link has no ``capacity=``, the calls go this way:
 
     dispatch(request, "auto")
       check_with_open_sizes                     calls the default engine, ``adapters/auto/engine.py``
-        search_with_sizes(request, "explorer")  finds the capacity, by ``sizes/sizing.py``
+        search_with_sizes(request, "explorer")  finds the capacity, by ``sizing.py``
           call_engine                           searches with one capacity, and adds a row to ``--plan``
 
 For real code, a ``CodeChecker`` comes between the first two. It may take live runs before the search, or instead.
@@ -43,11 +43,11 @@ def check_with_open_sizes(request: Request, name: str) -> Run:
 
 def search_with_sizes(request: Request, name: str) -> Run:
     """Repeat an engine's ``check`` until the open sizes suffice."""
-    from conclave.checking.sizes.unrolling import unsized_loops
+    from conclave.deciding.sizes.unrolling import unsized_loops
 
     has_loops = loop_sizes(request.model) or (name in (EXPLORER, POR) and unsized_loops(request.model))
     if not open_sizes(request.model) and not has_loops:
         return call_engine(request, name)
-    from conclave.checking.sizes.sizing import check_with_sizing
+    from conclave.checking.sizing import check_with_sizing
 
     return check_with_sizing(request, name)

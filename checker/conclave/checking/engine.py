@@ -13,7 +13,7 @@ from importlib.util import find_spec
 from pkgutil import iter_modules
 from typing import Any, ClassVar
 
-from conclave.checking.asking.log import logged_search
+from conclave.deciding.asking.log import logged_search
 from conclave.language.formulas.formula import Formula
 from conclave.language.model import Model
 from conclave.language.parameter_text import shown_parameters

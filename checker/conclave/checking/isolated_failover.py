@@ -10,10 +10,10 @@ from conclave.base.deadline import Cause, Deadline, GaveUp
 from conclave.base.errors import ConclaveError
 from conclave.base.exact import Time
 from conclave.base.work import Allowance, spending
-from conclave.checking import budgets
-from conclave.checking.asking.log import asking
-from conclave.checking.questions import has_default_stall, longest_stall, with_longer_stall
 from conclave.checking.run_engine import run_engine
+from conclave.deciding import budgets
+from conclave.deciding.asking.log import asking
+from conclave.deciding.questions import has_default_stall, longest_stall, with_longer_stall
 from conclave.language.coordination import Coordination
 from conclave.language.election import has_leaders
 from conclave.language.faults.party_cuts import PARTY_CUTS

@@ -1,8 +1,8 @@
 """What a bound on races means for a check. All searches of zones keep to it, and each proof names it."""
 
 from conclave.base.errors import UsageError
-from conclave.checking.evidence import Carries, Relation, StandIn
-from conclave.checking.time_method import method_on_one_machine
+from conclave.deciding.evidence import Carries, Relation, StandIn
+from conclave.deciding.time_method import method_on_one_machine
 from conclave.language.model import Model
 from conclave.language.timeouts.parameters import SLOW_LINKS
 from conclave.language.timeouts.timing import timing_of

@@ -23,19 +23,19 @@ from conclave.base.stack import on_large_stack
 from conclave.base.stopwatch import recording_activities
 from conclave.base.work import recording_backstops
 from conclave.checking.agenda.agenda import Agenda
-from conclave.checking.asking.backstops import with_notes_on
-from conclave.checking.asking.follow_up import Ask
-from conclave.checking.asking.ledger import Ledger
-from conclave.checking.asking.log import note_marks
-from conclave.checking.asking.search import FoldedSearch
-from conclave.checking.asking.supervisor import Supervisor
-from conclave.checking.asking.unknown import with_true_ending
-from conclave.checking.decision import decide
 from conclave.checking.dispatch import dispatch
 from conclave.checking.engine import engines
-from conclave.checking.evidence import only_runs
 from conclave.checking.plan import follow_plan, with_stale_leader
-from conclave.checking.time_method import Drift, Fallback, method_of_timed_runs, time_method
+from conclave.deciding.asking.backstops import with_notes_on
+from conclave.deciding.asking.follow_up import Ask
+from conclave.deciding.asking.ledger import Ledger
+from conclave.deciding.asking.log import note_marks
+from conclave.deciding.asking.search import FoldedSearch
+from conclave.deciding.asking.supervisor import Supervisor
+from conclave.deciding.asking.unknown import with_true_ending
+from conclave.deciding.decision import decide
+from conclave.deciding.evidence import only_runs
+from conclave.deciding.time_method import Drift, Fallback, method_of_timed_runs, time_method
 from conclave.language.classes.bytecode import is_user_class
 from conclave.language.diagnostics.warnings import sorted_warnings, warnings_of
 from conclave.language.properties import NO_MODEL_ERROR
@@ -229,7 +229,7 @@ def _add_warnings(result: Run, request: Request) -> Run:
     warnings = sorted_warnings([*result.warnings, *warnings_of(request.model, result.model)])
     lints = []
     if is_user_class(type(request.model)):
-        from conclave.explaining.hints.replaced_faults import faults_without_super
+        from conclave.diagnosing.hints.replaced_faults import faults_without_super
 
         lints = [note for note in faults_without_super(request.model) if note not in result.notes]
     return replace(

@@ -5,8 +5,8 @@ Each search finds that cluster for itself (``engines/zones/settled.py``), and ea
 
 from conclave.base.errors import UsageError
 from conclave.base.exact import exact
-from conclave.checking.questions import with_finer_tick
-from conclave.checking.time_method import Drift, time_method
+from conclave.deciding.questions import with_finer_tick
+from conclave.deciding.time_method import Drift, time_method
 from conclave.language.data.variant import variant_of
 from conclave.language.election import has_leaders
 from conclave.language.faults.skew import skew_of

@@ -4,9 +4,9 @@ from collections.abc import Iterable
 
 from conclave.base.deadline import Cause
 from conclave.base.text import Text
-from conclave.checking.decision import decide
-from conclave.checking.evidence import Weaker
-from conclave.checking.time_method import TickFeature
+from conclave.deciding.decision import decide
+from conclave.deciding.evidence import Weaker
+from conclave.deciding.time_method import TickFeature
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.results.reasons import detail
 from conclave.semantics.results.verdict import Run

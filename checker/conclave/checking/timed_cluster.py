@@ -9,11 +9,11 @@ from dataclasses import replace
 
 from conclave.base.errors import UsageError
 from conclave.base.ray_cluster import require_cluster
-from conclave.checking.asking.cluster import ClusterWorkers
-from conclave.checking.asking.supervisor import Supervisor
-from conclave.checking.asking.unknown import ran_out_of_memory
-from conclave.checking.decision import decide
-from conclave.checking.time_method import time_method
+from conclave.deciding.asking.cluster import ClusterWorkers
+from conclave.deciding.asking.supervisor import Supervisor
+from conclave.deciding.asking.unknown import ran_out_of_memory
+from conclave.deciding.decision import decide
+from conclave.deciding.time_method import time_method
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome, Run

@@ -15,11 +15,11 @@ from typing import Any
 import numpy as np
 
 from conclave.base.deadline import Cause, Deadline, uninterrupted
-from conclave.checking.asking.abandoning import Abandonable
-from conclave.checking.asking.follow_up import Ask
 from conclave.checking.engine import engines
 from conclave.checking.tick_features import with_tick_features
-from conclave.checking.time_method import CHECKPOINT_OPTIONS, TickFeature, method_on_one_machine
+from conclave.deciding.asking.abandoning import Abandonable
+from conclave.deciding.asking.follow_up import Ask
+from conclave.deciding.time_method import CHECKPOINT_OPTIONS, TickFeature, method_on_one_machine
 from conclave.engines.liveness.graph.csr import Int64Array
 from conclave.engines.search.disk.checkpoint import HAS_ZONES, Checkpoint, Identity, read_identity
 from conclave.engines.search.disk.files import RowFile
@@ -70,7 +70,7 @@ def active_checkpoint() -> ZoneCheckpoint | None:
 
 def _identity(request: Request) -> Identity:
     from conclave.base.ray_cluster import version_digest
-    from conclave.checking.loading.dependencies import source_fingerprint
+    from conclave.loading.dependencies import source_fingerprint
 
     return {
         HAS_ZONES: True,

@@ -108,14 +108,14 @@ def check(
         print(result.violated["uniqueness"].trace)
     """
     from conclave.base.deadline import Deadline
-    from conclave.checking.asking.extras import with_extra
-    from conclave.checking.asking.supervisor import Supervisor
     from conclave.checking.run_engine import run_engine
-    from conclave.checking.sizes.sizing import suggest_sizes
+    from conclave.checking.sizing import suggest_sizes
     from conclave.command.plain_results import with_plain_strings
     from conclave.command.reports import notebook  # noqa: F401  # registers the notebook display
-    from conclave.explaining.faults.deposals import with_deposals
-    from conclave.explaining.hints.idle_parameters import with_idle_parameters
+    from conclave.deciding.asking.extras import with_extra
+    from conclave.deciding.asking.supervisor import Supervisor
+    from conclave.diagnosing.hints.idle_parameters import with_idle_parameters
+    from conclave.explaining.deposals import with_deposals
     from conclave.explaining.shrinking.simplification import simplify_traces
     from conclave.language.diagnostics.warnings import emit_warnings
     from conclave.semantics.native.kernels.load_kernels import load_kernels
@@ -398,8 +398,8 @@ def _reject_misplaced_arguments(cls: type[Model], parameters: Mapping[str, Any])
 
 def _resolve_model(model: type[Model | Actor] | Model | str | PathLike[str]) -> tuple[str, type[Model]]:
     from conclave.base.errors import UsageError
-    from conclave.checking.loading.find_model import find_model, unload_edited
     from conclave.language.model import Model
+    from conclave.loading.find_model import find_model, unload_edited
     from conclave.systems.actors.actor import Actor
 
     if isinstance(model, PathLike):
@@ -446,9 +446,9 @@ def explore(model: type[Model | Actor] | Model | str | PathLike[str], **asked: A
         explore("bully", n=2, crashes=1).save("bully.html")
     """
     from conclave.base.deadline import Deadline
-    from conclave.checking.asking.memory_guard import within_memory
-    from conclave.checking.sizes.sizing import fit_sizes
+    from conclave.checking.sizing import fit_sizes
     from conclave.command.reports.standalone.standalone_page import standalone_page
+    from conclave.deciding.asking.memory_guard import within_memory
     from conclave.language.timeouts.competition import competing_timing
     from conclave.semantics.compiler.compile import compile_model
     from conclave.semantics.compiler.size_limits import require_compilable
@@ -553,7 +553,7 @@ def conformance(
     """
     __tracebackhide__ = True
     from conclave.base.errors import ConclaveError
-    from conclave.checking.sizes.sizing import fit_sizes_with_caveat
+    from conclave.checking.sizing import fit_sizes_with_caveat
     from conclave.command.reports.conformance_failure import failure_text
     from conclave.systems.conformance.conform import conform, run_script
     from conclave.systems.conformance.lockstep import Difference

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Any
 
 from conclave.base.errors import Position
 from conclave.base.version import VERSION
-from conclave.explaining.faults.untried import untried_in
+from conclave.diagnosing.faults.untried import untried_in
 from conclave.language.diagnostics.warnings import ModelWarning
 from conclave.language.timers import has_instants
 from conclave.language.units import time_unit_of
@@ -25,7 +25,7 @@ from conclave.semantics.traces.shown_variables import hidden_names
 from conclave.semantics.traces.trace import Trace
 
 if TYPE_CHECKING:
-    from conclave.semantics.results.answers import WhyAnswer
+    from conclave.explaining.answers import WhyAnswer
     from conclave.semantics.results.condition import Condition
     from conclave.semantics.results.costs import Bound, Cost, TextbookCount
     from conclave.semantics.results.deciding_lines import DecidingFact, DecidingLine, Reading

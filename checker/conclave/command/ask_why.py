@@ -12,10 +12,10 @@ from conclave.base.errors import UsageError
 from conclave.base.extras import extra
 
 if TYPE_CHECKING:
+    from conclave.explaining.answers import WhyAnswer
     from conclave.explaining.why.questions.answering import WhyAnswerer
     from conclave.explaining.why.questions.question import WhyQuestion
     from conclave.language.model import Model
-    from conclave.semantics.results.answers import WhyAnswer
     from conclave.semantics.results.verdict import Verdict
 
 _FACT_INDENT = "    "
@@ -61,8 +61,8 @@ def answer_questions(
     """Ask the run of ``verdict``. The name of another property asks its own run, if that is among ``others``."""
     if not questions:
         return Replies()
+    from conclave.explaining.answers import WhyAnswer
     from conclave.explaining.why.questions.question import PropertyName
-    from conclave.semantics.results.answers import WhyAnswer
 
     if verdict is None or verdict.trace is None:
         return Replies(tuple(Reply(WhyAnswer(one.text, "there is no counterexample to ask")) for one in questions))
@@ -87,7 +87,7 @@ def _run_of(verdict: Verdict) -> WhyAnswerer:
 
 
 def _about_property(question: WhyQuestion, name: str, shown: Verdict, others: Sequence[Verdict]) -> Reply:
-    from conclave.semantics.results.answers import WhyAnswer
+    from conclave.explaining.answers import WhyAnswer
     from conclave.semantics.results.verdict import Outcome
 
     failed = (one for one in (shown, *others) if one.outcome in (Outcome.VIOLATED, Outcome.MODEL_ERROR))
@@ -103,8 +103,8 @@ def _about_property(question: WhyQuestion, name: str, shown: Verdict, others: Se
 
 def _limited_answer(run: WhyAnswerer, question: WhyQuestion, name: str) -> WhyAnswer:
     """Return as much of the answer as the limits allow."""
+    from conclave.explaining.answers import WhyAnswer
     from conclave.explaining.expression_limits import OUT_OF_TIME, evaluate_limited
-    from conclave.semantics.results.answers import WhyAnswer
 
     answers, ending = evaluate_limited(partial(_growing_answers, run, question, name))
     if not ending:
@@ -117,7 +117,7 @@ def _limited_answer(run: WhyAnswerer, question: WhyQuestion, name: str) -> WhyAn
 
 
 def _growing_answers(run: WhyAnswerer, question: WhyQuestion, name: str) -> Iterator[WhyAnswer]:
-    from conclave.semantics.results.answers import WhyAnswer
+    from conclave.explaining.answers import WhyAnswer
 
     with extra(f"the answer to {question.text} for {name}"):
         if value := run.bare_value(question):

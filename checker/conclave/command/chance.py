@@ -35,18 +35,18 @@ def add_to(commands: Subcommands) -> None:
 
 
 def run(args: argparse.Namespace) -> int:
-    from conclave.checking.loading.find_model import find_model
-    from conclave.checking.questions import first_question
     from conclave.checking.run_engine import run_engine
-    from conclave.checking.timing.assumptions import notes_on_first_budget
     from conclave.command.progress import load_kernels, progress_display
     from conclave.command.show import show_run
     from conclave.command.show_chances import show_chances
     from conclave.command.show_scope import join_lines, scope_text
     from conclave.command.terminal import labeled
+    from conclave.deciding.questions import first_question
+    from conclave.deciding.timing.assumptions import notes_on_first_budget
     from conclave.language.parameter_text import instantiate, parse_parameters, typed_title
     from conclave.language.properties import NO_MODEL_ERROR
     from conclave.language.timers import refuse_instants
+    from conclave.loading.find_model import find_model
     from conclave.semantics.requests.memory_limit import default_memory, parse_memory
     from conclave.semantics.requests.request import Request
     from conclave.semantics.results.covering import shared_cutoffs

@@ -46,7 +46,7 @@ def complete(parser: argparse.ArgumentParser, commands: Mapping[str, argparse.Ar
 def _models(prefix: str, **_: Any) -> Iterable[str]:
     from argcomplete.completers import FilesCompleter
 
-    from conclave.checking.loading.find_model import shipped_mistakes, shipped_models
+    from conclave.loading.find_model import shipped_mistakes, shipped_models
 
     return [*shipped_models(), *shipped_mistakes(), *FilesCompleter(["py"])(prefix)]
 
@@ -60,7 +60,7 @@ def _suites(prefix: str, **_: Any) -> Iterable[str]:
 
 
 def _parameters(parsed_args: argparse.Namespace, **_: Any) -> Iterable[str]:
-    from conclave.checking.loading.find_model import find_model
+    from conclave.loading.find_model import find_model
 
     model = getattr(parsed_args, "model", None) or getattr(parsed_args, "new", None)
     if model:

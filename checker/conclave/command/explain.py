@@ -65,12 +65,12 @@ def _refuse_timed_parameters(assignments: list[str], timed: type[Model], used: t
 
 
 def run(args: argparse.Namespace) -> int:
-    from conclave.checking.loading.find_model import find_model
     from conclave.command.follow import follow
     from conclave.command.progress import showing_activity
     from conclave.command.show_explanation import explanation_as_dict, explanation_result, show_explanation
     from conclave.language.data.sizes import with_large_sizes
     from conclave.language.parameter_text import instantiate, parse_parameters
+    from conclave.loading.find_model import find_model
     from conclave.systems.logs.event import Logs
     from conclave.systems.logs.explain import SHIPPED, Explanation, explain, parameters_for
     from conclave.systems.logs.files import LogFiles

@@ -41,15 +41,15 @@ def add_to(commands: Subcommands) -> None:
 
 def run(args: argparse.Namespace) -> int:
     from conclave.base.errors import UsageError
-    from conclave.checking.loading.find_model import find_model
-    from conclave.checking.questions import first_question
     from conclave.checking.run_engine import run_engine
-    from conclave.checking.sizes.sizing import fit_sizes
+    from conclave.checking.sizing import fit_sizes
     from conclave.command.progress import showing_activity
     from conclave.command.reports.live.server import serve
     from conclave.command.reports.live.session import ExplorerSession
+    from conclave.deciding.questions import first_question
     from conclave.explaining.shrinking.simplification import simplify_traces
     from conclave.language.parameter_text import instantiate, parse_parameters, title_of
+    from conclave.loading.find_model import find_model
     from conclave.semantics.compiler.size_limits import require_size
     from conclave.semantics.interpreter.rebinder import Rebinder
     from conclave.semantics.interpreter.subject import Traits

@@ -121,10 +121,10 @@ def _rows(args: argparse.Namespace) -> Iterator[Row]:
 
     That may take longer than a time limit. With one, only the ends of a model's ranges are bound before their turn.
     """
-    from conclave.checking.loading.find_model import find_model
     from conclave.command.reports.failover_tables import Row
     from conclave.explaining.failover.planning import plan_experiment
     from conclave.language.parameter_text import parse_parameters
+    from conclave.loading.find_model import find_model
     from conclave.regression.suites.grid import Grid, parse_ranges
 
     *earlier, (last, shared) = _split([args.model, *args.parameters])

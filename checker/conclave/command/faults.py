@@ -1,6 +1,6 @@
 """``conclave faults MODEL [name=value ...]``: check a model without faults, and with one of each.
 
-``explaining/faults/`` chooses the rows and checks them, and ``show_faults.py`` prints the table. This module reads the
+``diagnosing/faults/`` chooses the rows and checks them, and ``show_faults.py`` prints the table. This module reads the
 arguments, and writes the files that they ask for.
 """
 
@@ -68,10 +68,10 @@ def add_to(commands: Subcommands) -> None:
 
 
 def run(args: argparse.Namespace) -> int:
-    from conclave.checking.loading.find_model import find_model
     from conclave.command.progress import load_kernels
     from conclave.command.show_faults import FaultDisplay
     from conclave.language.parameter_text import parse_parameters
+    from conclave.loading.find_model import find_model
     from conclave.regression.faults.job import FaultTableQuestion
     from conclave.regression.faults.schedule import FaultSchedule, default_seconds
     from conclave.semantics.requests.memory_limit import default_memory, parse_memory

@@ -15,9 +15,9 @@ from contextlib import suppress
 from pathlib import Path
 from typing import NoReturn
 
-from conclave.checking.loading.dependencies import note_fresh_fork
-from conclave.checking.loading.sibling_modules import package_of
 from conclave.command.common import EXIT_FAILED
+from conclave.loading.dependencies import note_fresh_fork
+from conclave.loading.sibling_modules import package_of
 
 _EDITABLE = tuple(f"conclave.{package}." for package in ("models", "specs", "examples"))
 """Packages whose files ``--watch`` may watch."""

@@ -28,10 +28,7 @@ def add_to(commands: Subcommands) -> None:
 
 def run(args: argparse.Namespace) -> int:
     from conclave.base.errors import UsageError
-    from conclave.checking.asking.memory_guard import within_memory
-    from conclave.checking.loading.find_model import find_model
-    from conclave.checking.questions import first_question
-    from conclave.checking.sizes.sizing import fit_sizes
+    from conclave.checking.sizing import fit_sizes
     from conclave.command.progress import showing_activity
     from conclave.command.reports.graphs.small_graph import (
         fold_graph,
@@ -42,10 +39,13 @@ def run(args: argparse.Namespace) -> int:
     )
     from conclave.command.reports.graphs.svg import small_graph_svg
     from conclave.command.write_reports import check_target, write_file
+    from conclave.deciding.asking.memory_guard import within_memory
+    from conclave.deciding.questions import first_question
     from conclave.language.model import State
     from conclave.language.parameter_text import instantiate, parse_parameters, title_of
     from conclave.language.timeouts.waits import without_fine_ticks
     from conclave.language.timers import refuse_instants
+    from conclave.loading.find_model import find_model
     from conclave.semantics.compiler.compile import compile_model
     from conclave.semantics.compiler.size_limits import require_compilable
     from conclave.semantics.interpreter.rebinder import Rebinder

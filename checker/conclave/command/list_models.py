@@ -25,8 +25,8 @@ def add_to(commands: Subcommands) -> None:
 
 
 def run(args: argparse.Namespace) -> int:
-    from conclave.checking.loading.find_model import find_model, shipped_mistakes, shipped_models
     from conclave.command.manual.gallery_facts import describe
+    from conclave.loading.find_model import find_model, shipped_mistakes, shipped_models
 
     shipped = shipped_mistakes if args.mistakes else shipped_models
     models = {args.model: find_model(args.model)} if args.model else shipped()
@@ -80,8 +80,8 @@ def _has_no_effect(model: type[Any], name: str) -> bool:
 
 
 def _show_model(entry: dict[str, Any], model: type[Any]) -> None:
-    from conclave.checking.loading.find_model import violated_by_mistake
     from conclave.command.manual import gallery_facts as facts
+    from conclave.loading.find_model import violated_by_mistake
     from conclave.semantics.traces.trace_text import printable
 
     print(f"{entry['name']} ({entry['class']} in {entry['file']})\n")

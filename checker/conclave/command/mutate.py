@@ -27,11 +27,11 @@ def add_to(commands: Subcommands) -> None:
 
 
 def run(args: argparse.Namespace) -> int:
-    from conclave.checking.loading.find_model import find_model
     from conclave.command.progress import StatusLine, load_kernels
     from conclave.command.reports.mutants_text import mutants_text
     from conclave.language.faults.survived import survived_faults
     from conclave.language.parameter_text import format_title, parse_parameters
+    from conclave.loading.find_model import find_model
     from conclave.regression.comparing.mutants import mutants_of
     from conclave.regression.comparing.mutation_testing import MutantResult, MutantStatus, run_mutants
     from conclave.regression.suites.model_suites import smallest_first, suites_for

@@ -51,7 +51,7 @@ def _former_members(shown: Run) -> Iterator[str]:
     recovery = shown.violated.get("recovery")
     if recovery is None or recovery.trace is None or not is_user_class(type(shown.model)):
         return
-    from conclave.explaining.hints.members import left_out_nodes
+    from conclave.explaining.advice.members import left_out_nodes
 
     trace = recovery.trace
     if names := [node_name(trace.model, node, trace.initial) for node in left_out_nodes(trace)]:
@@ -87,7 +87,7 @@ def replay_command(violation: Verdict, arguments: list[str], has_all_steps: bool
 
 def _further_faults(args: argparse.Namespace, result: Run) -> Iterator[str]:
     """Propose the faults that the proofs leave out."""
-    from conclave.explaining.faults.untried import untried_in
+    from conclave.diagnosing.faults.untried import untried_in
 
     untried = untried_in(result)
     if untried is None:

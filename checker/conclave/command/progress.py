@@ -20,8 +20,8 @@ from types import TracebackType
 from conclave.base.deadline import REPORT_SECONDS, check_deadlines, deferring_first_ctrl_c
 from conclave.base.numerals import format_count, plural
 from conclave.base.work import unmetered
-from conclave.checking.asking.simplest import is_timed_run, keeps_its_length, supersedes
 from conclave.command.choose_variables import with_choice
+from conclave.deciding.asking.simplest import is_timed_run, keeps_its_length, supersedes
 from conclave.semantics.requests.progress import Progress, ProgressCallback
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 from conclave.semantics.traces.variable_choice import ALL_VARIABLES, VariableChoice

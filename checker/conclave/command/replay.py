@@ -149,7 +149,7 @@ def _replay(args: argparse.Namespace) -> int:
 
 
 def _causes_of_misfit(cls: type[Model], saved: SavedRun) -> list[str]:
-    from conclave.checking.loading.corrections import corrections_of
+    from conclave.loading.corrections import corrections_of
 
     fixes = [str(fix) for fix in corrections_of(cls, saved.saved_with) if fix.changes_steps]
     return [*fixes, "a fix has that effect, but so may any other change: only a search tells whether the bug is gone"]
@@ -176,7 +176,7 @@ def _read(file: str | None) -> SavedRun:
 
 
 def _model_class(name: str, is_of_last_run: bool) -> type[Model]:
-    from conclave.checking.loading.find_model import find_model
+    from conclave.loading.find_model import find_model
 
     try:
         return find_model(name)

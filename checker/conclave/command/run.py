@@ -25,9 +25,6 @@ from conclave.base.errors import UsageError
 from conclave.base.extras import extra
 from conclave.base.outputs import FileKind
 from conclave.base.stopwatch import activity, recording_activities
-from conclave.checking.asking.extras import with_extra, with_overtime
-from conclave.checking.asking.log import recording
-from conclave.checking.asking.simplest import is_timed_run
 from conclave.checking.engine import engines, with_total_time
 from conclave.checking.run_engine import run_engine
 from conclave.command.choose_variables import add_variable_options, check_attributes, parse_choice, with_choice
@@ -41,6 +38,9 @@ from conclave.command.write_reports import (
     write_file,
     write_run,
 )
+from conclave.deciding.asking.extras import with_extra, with_overtime
+from conclave.deciding.asking.log import recording
+from conclave.deciding.asking.simplest import is_timed_run
 from conclave.explaining.expression_limits import ExpressionLimits, expression_limits, limiting_expressions
 from conclave.language.classes.marks import MEASURE, marked_names
 from conclave.language.formulas.formula import is_ltl
@@ -198,10 +198,10 @@ def run(args: argparse.Namespace) -> int:
 
 def _check_and_print(args: argparse.Namespace, limits: ExpressionLimits, on_result: Callable[[Run], None]) -> int:
     """Load the model, check it, complete the result, and write it out. Return the exit status."""
-    from conclave.checking.asking.supervisor import Supervisor
-    from conclave.checking.loading.find_model import find_model, violated_by_mistake
     from conclave.command.progress import load_kernels, progress_display
+    from conclave.deciding.asking.supervisor import Supervisor
     from conclave.language.parameter_text import instantiate, parse_parameters
+    from conclave.loading.find_model import find_model, violated_by_mistake
     from conclave.semantics.requests.memory_limit import default_memory, parse_memory
 
     deadline = Deadline(args.seconds)
@@ -334,15 +334,15 @@ def _with_extras(args: argparse.Namespace, request: Request, display: ProgressDi
 
 def _add_hints(args: argparse.Namespace, request: Request, result: Run) -> Run:
     """Add what helps the author, such as that a parameter has no effect, or which capacity a link needs."""
-    from conclave.explaining.hints.idle_parameters import with_idle_parameters
+    from conclave.diagnosing.hints.idle_parameters import with_idle_parameters
 
     result = with_idle_parameters(result)
     if any(verdict.overflow for verdict in result.verdicts) and not result.interrupted:
-        from conclave.checking.sizes.sizing import suggest_sizes
+        from conclave.checking.sizing import suggest_sizes
 
         result = suggest_sizes(request, result)
     if STABILITY in request.selection.names:
-        from conclave.explaining.faults.deposals import with_deposals
+        from conclave.explaining.deposals import with_deposals
 
         result = with_deposals(request, result)
     if args.engine in (None, AUTO, EXPLORER):
@@ -477,7 +477,7 @@ def _suggest_every_n(args: argparse.Namespace, request: Request, result: Run) ->
         if translation_error(request.model) is not None:
             return result
 
-    from conclave.explaining.faults.untried import untried_faults
+    from conclave.diagnosing.faults.untried import untried_faults
 
     untried = untried_faults(request.model, is_for_every_n=True)
     faults = [] if untried is None else untried.added_to([])

@@ -30,7 +30,7 @@ from conclave.command.show_scope import phrases_by_subject, run_together
 from conclave.command.terminal import colorize, wrap_text
 from conclave.command.verdict_meanings import after_faults
 from conclave.command.write_reports import announce_report, flush_verdicts, write_file
-from conclave.explaining.faults.untried import untried_in
+from conclave.diagnosing.faults.untried import untried_in
 from conclave.explaining.shrinking.simplification import simplify_traces
 from conclave.language.model import Model
 from conclave.language.time_values import UNIT_WARNING

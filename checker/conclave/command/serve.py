@@ -40,8 +40,8 @@ def run(args: argparse.Namespace) -> int:
     import logging
 
     from conclave.base.errors import ConclaveError, UsageError
-    from conclave.checking.loading.find_model import find_model
     from conclave.language.parameter_text import parse_parameters
+    from conclave.loading.find_model import find_model
     from conclave.systems.actors.binding import origin_of
     from conclave.systems.actors.model import ActorSystem
     from conclave.systems.actors.serve import serve

@@ -42,13 +42,13 @@ def add_to(commands: Subcommands) -> None:
 
 
 def run(args: argparse.Namespace) -> int:
-    from conclave.checking.loading.find_model import find_model
     from conclave.checking.settings.answer import DEFAULT_SECONDS, safe_settings, with_grace
     from conclave.checking.settings.question import bind_in_box
     from conclave.checking.settings.ranges import split_assignments
     from conclave.checking.settings.result import SafeSettings
     from conclave.command.progress import load_kernels, progress_display
     from conclave.command.show_settings import details_text, settings_as_dict, verdict_text
+    from conclave.loading.find_model import find_model
     from conclave.semantics.requests.memory_limit import default_memory, parse_memory
     from conclave.semantics.requests.request import Request
 

@@ -3,7 +3,7 @@
 from collections.abc import Mapping, Sequence
 
 from conclave.base.numerals import plural
-from conclave.checking.asking.log import PlanEntry, note_marks
+from conclave.deciding.asking.log import PlanEntry, note_marks
 from conclave.semantics.results.verdict import Run
 
 _HEADINGS = ("question", "engine", "searched", "time", "", "answer", "with")

@@ -127,7 +127,7 @@ def _model_file(model: str) -> Path:
 
 def _related_files(file: Path) -> Iterator[Path]:
     """Yield ``file`` and the nearby suites and modules that it may name or import."""
-    from conclave.checking.loading.sibling_modules import package_of
+    from conclave.loading.sibling_modules import package_of
 
     is_shipped = _is_shipped(file)
     folders = {file.parent}

@@ -75,7 +75,7 @@ def with_example(
         return result
     if result.with_traces and not result.costs:
         return result
-    from conclave.checking.asking.follow_up import with_grace
+    from conclave.deciding.asking.follow_up import with_grace
     from conclave.explaining.example_runs import find_example
 
     example = None

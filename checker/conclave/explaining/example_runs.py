@@ -16,8 +16,8 @@ from random import Random
 from conclave.base.deadline import Deadline, GaveUp, check_deadlines, deadline_scope, time_limit
 from conclave.base.errors import ModelFault
 from conclave.base.work import Allowance, spending
-from conclave.checking import budgets
-from conclave.checking.sizes.sizing import fit_sizes
+from conclave.checking.sizing import fit_sizes
+from conclave.deciding import budgets
 from conclave.explaining.discarded_identities import discarded_identity
 from conclave.explaining.lookahead import nearest_goal
 from conclave.explaining.why.continuation import eager_schedule

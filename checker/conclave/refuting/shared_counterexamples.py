@@ -9,8 +9,8 @@ from dataclasses import replace
 
 from conclave.base.deadline import Cause
 from conclave.base.errors import InternalError
-from conclave.checking.asking.search import Check
-from conclave.checking.evidence import (
+from conclave.deciding.asking.search import Check
+from conclave.deciding.evidence import (
     Carries,
     Evidence,
     RelatedAnswer,

@@ -6,9 +6,9 @@ from collections import Counter
 
 import pytest
 
-from conclave.checking.loading.find_model import find_model, shipped_models
 from conclave.checking.run_engine import run_engine
 from conclave.language.formulas.formula import is_ctl
+from conclave.loading.find_model import find_model, shipped_models
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome
 from tests.checking.adapters.simulation import MEMORY, simulated

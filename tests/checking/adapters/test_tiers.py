@@ -13,12 +13,12 @@ from hypothesis import strategies as st
 
 from benchmarks.small import small_model
 from conclave.checking.adapters.explorer import tiers
-from conclave.checking.loading.find_model import find_model
 from conclave.checking.run_engine import run_engine
 from conclave.engines.liveness.run_graph import RunGraph, evaluate_predicates
 from conclave.engines.search.exploration import explore
 from conclave.engines.search.tabled import Tabulation
 from conclave.language.model import Model
+from conclave.loading.find_model import find_model
 from conclave.semantics.compiler.meter import Meter
 from conclave.semantics.requests.request import Request
 from conclave.semantics.transitions.system import Predicate

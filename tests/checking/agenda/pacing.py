@@ -6,7 +6,7 @@ from conclave.base.deadline import check_deadlines
 from conclave.base.work import Unit, tally
 from conclave.checking.agenda import table
 from conclave.checking.agenda.table import Attempt
-from conclave.checking.evidence import THE_MODEL
+from conclave.deciding.evidence import THE_MODEL
 from conclave.semantics.requests.progress import Progress
 
 _MILLISECOND = Unit("millisecond of a test", 1_000_000)

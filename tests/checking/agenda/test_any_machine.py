@@ -7,11 +7,11 @@ import pytest
 
 from conclave import Election, Network, Param, Range, Var, receive, restart_timer, rule, timeout, when
 from conclave.base.deadline import Deadline
-from conclave.checking import budgets
 from conclave.checking.agenda import table
 from conclave.checking.run_engine import run_engine
 from conclave.checking.scopes.report import Answer, Report
 from conclave.checking.scopes.sequence import EasierScope
+from conclave.deciding import budgets
 from conclave.engines.zones.search import ZoneSearch
 from conclave.language.data.variant import copy_model
 from conclave.models.bully import Bully

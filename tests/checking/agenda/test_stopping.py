@@ -6,12 +6,12 @@ from math import inf
 import pytest
 
 from conclave.base.deadline import Cause, Deadline
-from conclave.checking import budgets
 from conclave.checking.agenda.agenda import Agenda
 from conclave.checking.agenda.table import RANDOM_RUNS
-from conclave.checking.asking.supervisor import Supervisor
-from conclave.checking.asking.unknown import all_unknown
 from conclave.checking.run_engine import run_engine
+from conclave.deciding import budgets
+from conclave.deciding.asking.supervisor import Supervisor
+from conclave.deciding.asking.unknown import all_unknown
 from conclave.explaining.advice.advise import advise
 from conclave.refuting.timed.timed_runs import TimedRuns
 from conclave.semantics.requests.request import Request

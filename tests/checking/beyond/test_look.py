@@ -6,9 +6,9 @@ from runpy import run_path
 import pytest
 
 from conclave.base.deadline import OutOfTime
-from conclave.checking.asking.serialization import from_bytes, to_bytes
 from conclave.checking.run_engine import run_engine
 from conclave.command.main import main
+from conclave.deciding.asking.serialization import from_bytes, to_bytes
 from conclave.explaining.shrinking.simplification import simplify_traces
 from conclave.refuting.walks import look
 from conclave.semantics.requests.request import Request

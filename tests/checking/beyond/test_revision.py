@@ -2,7 +2,7 @@
 
 from conclave import Model, Var, check, invariant, rule, within
 from conclave.base.deadline import OutOfTime
-from conclave.checking import budgets
+from conclave.deciding import budgets
 from conclave.refuting.walks import look
 
 

@@ -7,9 +7,9 @@ import pytest
 import z3
 
 from conclave import check
-from conclave.checking.loading.find_model import find_model
 from conclave.checking.verify_certificate import check_certificate
 from conclave.command.main import main
+from conclave.loading.find_model import find_model
 from tests.editing import edited
 
 FISCHER = """

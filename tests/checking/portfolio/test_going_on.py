@@ -11,13 +11,13 @@ from conclave.base.deadline import Cause, Deadline
 from conclave.checking.adapters.auto import portfolio, stopping
 from conclave.checking.adapters.auto.account import with_next_step
 from conclave.checking.adapters.auto.policy import PortfolioPolicy
-from conclave.checking.asking.unknown import all_unknown
 from conclave.checking.run_engine import run_engine
+from conclave.deciding.asking.unknown import all_unknown
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome, Stop
 from tests.checking.adapters.steered_portfolio import MUCH, bmc_says, only
-from tests.checking.timing.elections import Impatient
+from tests.deciding.timing.elections import Impatient
 
 
 class Heartbeats(Model):

@@ -14,11 +14,11 @@ from conclave.checking.adapters.auto import portfolio as auto
 from conclave.checking.adapters.auto import stopping, worker
 from conclave.checking.adapters.auto.policy import PortfolioPolicy
 from conclave.checking.adapters.explorer import graph_analysis
-from conclave.checking.asking.unknown import all_unknown
-from conclave.checking.evidence import Doubt
 from conclave.checking.run_engine import run_engine
 from conclave.command.as_json import run_as_dict
 from conclave.command.main import main
+from conclave.deciding.asking.unknown import all_unknown
+from conclave.deciding.evidence import Doubt
 from conclave.models.randomized import Randomized
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request

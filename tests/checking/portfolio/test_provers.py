@@ -9,10 +9,10 @@ import pytest
 
 from conclave.base.deadline import Deadline
 from conclave.checking.adapters.auto.portfolio import Portfolio
-from conclave.checking.loading.find_model import find_model
 from conclave.checking.run_engine import run_engine
 from conclave.checking.verdicts.credits import credits_of
 from conclave.command.show import show_run
+from conclave.loading.find_model import find_model
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome, Verdict

@@ -8,7 +8,7 @@ from conclave.checking.adapters.auto.answers import PortfolioAnswers
 from conclave.checking.adapters.auto.policy import PortfolioPolicy, SearchState
 from conclave.checking.adapters.auto.portfolio import entrants_for
 from conclave.checking.adapters.auto.stopping import ENDLESS_PATIENCE_SECONDS, TOO_MANY_STATES, StopPolicy
-from conclave.checking.asking.unknown import STOPPED_AT_VIOLATION
+from conclave.deciding.asking.unknown import STOPPED_AT_VIOLATION
 from conclave.models.bully import Bully
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request

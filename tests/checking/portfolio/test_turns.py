@@ -6,7 +6,7 @@ import pytest
 
 from conclave.base.deadline import Deadline
 from conclave.checking.adapters.auto.portfolio import Portfolio
-from conclave.checking.asking.unknown import all_unknown, out_of_time
+from conclave.deciding.asking.unknown import all_unknown, out_of_time
 from conclave.engines.audit.by_coverage import audit_search
 from conclave.engines.liveness.run_graph import RunGraph
 from conclave.engines.search import exploration

@@ -4,11 +4,11 @@ from unittest.mock import patch
 
 from conclave.base.deadline import Cause, interruptible
 from conclave.checking.agenda.table import ATTEMPTS, RACES, RANDOM_RUNS
-from conclave.checking.asking.supervisor import Supervisor
-from conclave.checking.asking.unknown import SMALLER, all_unknown
 from conclave.checking.dispatch import dispatch
-from conclave.checking.questions import longest_stall
 from conclave.checking.run_engine import run_engine
+from conclave.deciding.asking.supervisor import Supervisor
+from conclave.deciding.asking.unknown import SMALLER, all_unknown
+from conclave.deciding.questions import longest_stall
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.reasons import with_remedies
 from conclave.semantics.results.verdict import Stop

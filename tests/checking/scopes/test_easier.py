@@ -8,10 +8,10 @@ from unittest.mock import patch
 import pytest
 
 from conclave.base.deadline import Deadline
-from conclave.checking.asking.supervisor import Supervisor
-from conclave.checking.asking.unknown import NO_STALLS, SMALLER
 from conclave.checking.run_engine import run_engine
 from conclave.command.show_verdicts import verdicts_text
+from conclave.deciding.asking.supervisor import Supervisor
+from conclave.deciding.asking.unknown import NO_STALLS, SMALLER
 from conclave.semantics.requests.request import Request
 from conclave.semantics.requests.widening import WIDENING_SECONDS
 from conclave.semantics.results.verdict import Outcome

@@ -4,12 +4,12 @@ import pytest
 
 from conclave import Clocks, Election, Network, Param, Range, Var, check, invariant, receive, timeout, when
 from conclave.base.thresholds import LOW_THRESHOLDS
+from conclave.checking import sizing
 from conclave.checking.adapters.explorer import obsolete_proof
 from conclave.checking.adapters.explorer.zones import check as zone_check
-from conclave.checking.asking.log import recording
 from conclave.checking.dispatch import dispatch
-from conclave.checking.questions import longest_stall, with_longer_stall
-from conclave.checking.sizes import sizing
+from conclave.deciding.asking.log import recording
+from conclave.deciding.questions import longest_stall, with_longer_stall
 from conclave.language.data.sizes import resized, size_overrides
 from conclave.language.data.variant import variant_of
 from conclave.semantics.compiler.prepared import Prepared, preparing

@@ -4,8 +4,8 @@ from fractions import Fraction
 
 import pytest
 
-from conclave.checking.questions import longest_stall, with_finer_tick
 from conclave.checking.scopes.sequence import EasierScope
+from conclave.deciding.questions import longest_stall, with_finer_tick
 from conclave.language.data.variant import copy_model
 from conclave.language.timeouts.timing import timing_of
 from conclave.models.raft_timed import RaftTimed

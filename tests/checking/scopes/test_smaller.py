@@ -6,12 +6,12 @@ from unittest.mock import patch
 import pytest
 
 from conclave.base.deadline import Cause, Deadline
-from conclave.checking.asking.supervisor import Supervisor
-from conclave.checking.asking.unknown import all_unknown
 from conclave.checking.dispatch import dispatch
 from conclave.checking.run_engine import run_engine
 from conclave.command.as_json import verdict_as_dict
 from conclave.command.show_unknown import describe_weaker
+from conclave.deciding.asking.supervisor import Supervisor
+from conclave.deciding.asking.unknown import all_unknown
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome, Stop

@@ -4,14 +4,14 @@ from collections import Counter
 
 import pytest
 
-from conclave.checking import budgets
 from conclave.checking.agenda.table import RANDOM_RUNS
-from conclave.checking.asking.serialization import from_bytes, to_bytes
 from conclave.checking.dispatch import dispatch
 from conclave.checking.run_engine import run_engine
-from conclave.checking.time_method import time_method
 from conclave.command.as_json import verdict_as_dict
 from conclave.command.show_verdicts import verdicts_text
+from conclave.deciding import budgets
+from conclave.deciding.asking.serialization import from_bytes, to_bytes
+from conclave.deciding.time_method import time_method
 from conclave.refuting.first_runs.refuting import refutable_claims
 from conclave.refuting.saved.replaying import replay_saved
 from conclave.refuting.saved.saved_run import save

@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 
 from conclave import check
-from conclave.checking.loading.find_model import find_model
+from conclave.loading.find_model import find_model
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 
 pytestmark = pytest.mark.filterwarnings("ignore::conclave.base.errors.ConclaveWarning")

@@ -18,9 +18,9 @@ import pytest
 
 import conclave
 from conclave.checking.engine import engines
-from conclave.checking.loading.find_model import find_model, unload_edited
 from conclave.command.common import EXIT_FAILED, EXIT_OK, EXIT_USAGE
 from conclave.command.main import main
+from conclave.loading.find_model import find_model, unload_edited
 from conclave.regression.comparing.mutants import Mutant, mutants_of
 from conclave.regression.comparing.mutation_testing import MutantStatus, run_mutants
 from tests.command.features.entries import Feature

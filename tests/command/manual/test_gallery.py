@@ -9,13 +9,13 @@ from typing import Any
 
 import pytest
 
-from conclave.checking.loading.find_model import find_model, shipped_mistakes, shipped_models
 from conclave.command.common import EXIT_OK
 from conclave.command.main import main
 from conclave.command.manual.gallery import model_sections, model_text
 from conclave.command.manual.gallery_suites import recommended_question_of
 from conclave.command.manual.gallery_verdicts import recorded_verdicts
 from conclave.language.parameter_text import instantiate, parse_parameters
+from conclave.loading.find_model import find_model, shipped_mistakes, shipped_models
 from conclave.regression.suites.suite import read_suite
 
 SPECS = Path(__file__).parents[3] / "specs"

@@ -12,10 +12,10 @@ from pathlib import Path
 import pytest
 
 from conclave import UNLIMITED, Election, Map, Var, check, rule, timeout, when, within
-from conclave.checking.loading.find_model import find_model
 from conclave.command.main import main
 from conclave.command.reports.flow import idle_steps, message_flow
 from conclave.command.reports.run_page import run_report
+from conclave.loading.find_model import find_model
 from conclave.semantics.results.verdict import Outcome
 from tests.command.reports.browser import Browser
 from tests.command.reports.examples import Hasty, Hostile, Served, busy_run, made_run, run, two_leaders

@@ -15,8 +15,8 @@ from conclave.command.reports.sequence.svg import sequence_svg
 from conclave.command.reports.sequence.text import diagram_text
 from conclave.command.reports.text import trace_text
 from conclave.language.timeouts.waits import ticks_of
-from tests.checking.timing.elections import explore, standby
 from tests.command.reports.browser import browser
+from tests.deciding.timing.elections import explore, standby
 from tests.language.snippets import load_class
 from tests.random_cases import cases
 

@@ -10,7 +10,6 @@ import pytest
 
 from conclave.base.deadline import Cause, Deadline
 from conclave.base.errors import ModelMistake
-from conclave.checking.loading.find_model import find_model, shipped_mistakes
 from conclave.checking.run_engine import run_engine
 from conclave.engines.bdd.confirm import ConfirmationScript
 from conclave.engines.bdd.properties import negate_state_property
@@ -19,6 +18,7 @@ from conclave.engines.bdd.subject import ProofSubject
 from conclave.engines.smt.limits import Limits
 from conclave.language.parameter_text import parameters_from_keywords
 from conclave.language.properties import NO_MODEL_ERROR, Scope
+from conclave.loading.find_model import find_model, shipped_mistakes
 from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome

@@ -12,13 +12,13 @@ import pytest
 from conclave import Model
 from conclave.base.deadline import Deadline
 from conclave.checking.adapters.bdd import verdicts as bdd
-from conclave.checking.loading.find_model import find_model
 from conclave.checking.run_engine import run_engine
 from conclave.engines.bdd import confirm, prover
 from conclave.engines.bdd.diagrams import TransitionRelation
 from conclave.engines.bdd.discharge import Confirmation
 from conclave.engines.bdd.encoding import Encoding
 from conclave.engines.bdd.prover import Abstraction, ProofAttempt
+from conclave.loading.find_model import find_model
 from conclave.models.bully import Bully
 from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.requests.request import Request

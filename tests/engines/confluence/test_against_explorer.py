@@ -10,12 +10,12 @@ import pytest
 from conclave import Actor, check, invariant
 from conclave.base.deadline import Cause
 from conclave.checking.adapters.por import proof
-from conclave.checking.loading.find_model import find_model
 from conclave.checking.run_engine import run_engine
 from conclave.engines.bdd import forking
 from conclave.engines.search.symmetry import symmetry_reduction
 from conclave.language.parameter_text import parameters_from_keywords
 from conclave.language.properties import NO_MODEL_ERROR
+from conclave.loading.find_model import find_model
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome
 from tests.engines.confluence.protocols import pinned_protocol, protocols

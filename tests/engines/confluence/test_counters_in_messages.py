@@ -25,10 +25,10 @@ from conclave import (
     rule,
     when,
 )
-from conclave.checking.loading.find_model import find_model
 from conclave.checking.run_engine import run_engine
 from conclave.engines.bdd.subject import SLOTS
 from conclave.language.properties import NO_MODEL_ERROR
+from conclave.loading.find_model import find_model
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome
 from tests.engines.confluence.counter_protocols import FORMATS, counter_protocols

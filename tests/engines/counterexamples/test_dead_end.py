@@ -6,8 +6,8 @@ import pytest
 
 from conclave import AG, EF, EX, Bool, Model, Var, atom, implies, recoverable, rule, when
 from conclave.engines.counterexamples.confirm import confirm_dead_end
+from conclave.engines.counterexamples.wording import explain_dead_end
 from conclave.engines.liveness.resolve import resolve_atoms
-from conclave.explaining.why.why_temporal import explain_dead_end
 from conclave.language.properties import ReportHints
 from conclave.language.steps import Step
 from conclave.semantics.traces.replay import ReplayError, replay

@@ -5,10 +5,10 @@ from pathlib import Path
 import pytest
 
 from conclave.checking.adapters.every_n.lemma_file import write_lemma_file
-from conclave.checking.loading.find_model import models_in_file
 from conclave.command.main import main
 from conclave.engines.every_n.guessing.candidates import Candidates
 from conclave.engines.every_n.prover import InvariantProver
+from conclave.loading.find_model import models_in_file
 from conclave.specs.election import uniqueness
 from tests.random_cases import large
 

@@ -12,7 +12,6 @@ import pytest
 import z3
 
 from conclave.base.errors import ConclaveError
-from conclave.checking.loading.find_model import find_model
 from conclave.checking.run_engine import run_engine
 from conclave.engines.every_n.invariants.goals import translate_goal
 from conclave.engines.every_n.invariants.proof import ProofGap
@@ -20,6 +19,7 @@ from conclave.engines.every_n.prover import InvariantProver
 from conclave.engines.every_n.translation.transitions import GuardedTransition, translate_rules
 from conclave.language.model import Model
 from conclave.language.parameter_text import parse_parameters
+from conclave.loading.find_model import find_model
 from conclave.models.bully import Bully
 from conclave.models.chang_roberts import ChangRoberts
 from conclave.models.paxos import Paxos

@@ -3,9 +3,9 @@
 import pytest
 
 from conclave.checking.adapters.every_n.proving import translation_error
-from conclave.checking.loading.find_model import shipped_models
 from conclave.command.main import main
 from conclave.language.classes.marks import LEMMA, MEASURE, marked_names
+from conclave.loading.find_model import shipped_models
 
 WITH_LEMMAS = [name for name, cls in shipped_models().items() if marked_names(cls, LEMMA) or marked_names(cls, MEASURE)]
 

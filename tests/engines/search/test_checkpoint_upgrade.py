@@ -8,13 +8,13 @@ from pathlib import Path
 import pytest
 
 from conclave.base.errors import UsageError
-from conclave.checking.loading.find_model import find_model, unload_edited
 from conclave.checking.run_engine import run_engine
 from conclave.engines.search import checkpoint_upgrade
 from conclave.engines.search.disk.disk_search import DiskSearch
 from conclave.engines.search.memory.memory_search import MemorySearch
 from conclave.engines.search.resumable import ResumableSearch
 from conclave.engines.search.search import SearchStatus
+from conclave.loading.find_model import find_model, unload_edited
 from conclave.semantics.native import assembly, layout
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Run

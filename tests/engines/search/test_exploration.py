@@ -9,13 +9,13 @@ from pathlib import Path
 import pytest
 
 from conclave.base.errors import UsageError
-from conclave.checking.loading.find_model import find_model
 from conclave.checking.run_engine import run_engine
 from conclave.checking.verdicts.states import exploration_result, stop_reason
 from conclave.engines.search.exploration import explore
 from conclave.engines.search.search import SearchStatus
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
+from conclave.loading.find_model import find_model
 from conclave.models.chang_roberts import ChangRoberts
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.property_selection import select_properties

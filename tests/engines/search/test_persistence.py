@@ -8,15 +8,15 @@ from pathlib import Path
 import pytest
 
 from conclave.base.errors import UsageError
-from conclave.checking.loading.find_model import find_model
-from conclave.checking.questions import has_default_stall
 from conclave.checking.run_engine import run_engine
-from conclave.checking.timing.urgency import has_clock
+from conclave.deciding.questions import has_default_stall
+from conclave.deciding.timing.urgency import has_clock
 from conclave.language.model import Model
 from conclave.language.parameter_text import parameters_from_table
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timers import has_instants
+from conclave.loading.find_model import find_model
 from conclave.models.chang_roberts import ChangRoberts
 from conclave.regression.suites.suite import Configuration, read_suite, suite_files
 from conclave.semantics.requests.request import Request

@@ -5,13 +5,13 @@ from pathlib import Path
 
 from conclave.base.deadline import Deadline
 from conclave.checking.dispatch import dispatch
-from conclave.checking.loading.find_model import find_model
 from conclave.engines.settings.cover import Cover
 from conclave.engines.settings.failover import longest_failover
 from conclave.engines.settings.parametric import ParametricAutomaton
 from conclave.engines.settings.summary import summarize
 from conclave.engines.settings.zone_oracle import ZoneOracle
 from conclave.language.data.sizes import resized
+from conclave.loading.find_model import find_model
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome
 

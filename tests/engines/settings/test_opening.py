@@ -22,12 +22,12 @@ from conclave import (
     when,
 )
 from conclave.base.open_time import CannotOpen
-from conclave.checking.loading.find_model import find_model
 from conclave.checking.settings.opening import open_around, open_model, reduced_space, with_room
 from conclave.engines.settings.oracle import Kind
 from conclave.engines.settings.polytope import point_of
 from conclave.engines.settings.zone_oracle import ZoneOracle
 from conclave.language.data.lifted_bounds import chosen_bounds
+from conclave.loading.find_model import find_model
 from conclave.semantics.requests.request import Request
 
 MEMORY = 1 << 28

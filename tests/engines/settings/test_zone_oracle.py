@@ -12,7 +12,6 @@ import z3
 from conclave import ANY, Election, Network, Param, Range, Timer, Var, check, timeout, when, within
 from conclave.base.deadline import Deadline, OutOfTime, deadline_scope
 from conclave.base.thresholds import LOW_THRESHOLDS
-from conclave.checking.loading.find_model import find_model
 from conclave.engines.settings.oracle import Kind
 from conclave.engines.settings.parametric import ParametricAutomaton
 from conclave.engines.settings.paths import TimeConstraints
@@ -25,6 +24,7 @@ from conclave.engines.zones.space import ZoneSpace
 from conclave.engines.zones.symmetry import identity
 from conclave.language.data.sizes import resized
 from conclave.language.timeouts.waits import control_copy
+from conclave.loading.find_model import find_model
 from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.native.compiled import compile_native
 from conclave.semantics.requests.request import Request

@@ -8,7 +8,6 @@ from functools import cache
 import pytest
 
 from conclave.base.errors import UsageError
-from conclave.checking.loading.find_model import find_model
 from conclave.engines.smt.certificate import CertificateSubject, certificate, parse_subject
 from conclave.engines.smt.certificate_check import verify
 from conclave.engines.smt.encoding import Encoding
@@ -16,6 +15,7 @@ from conclave.engines.smt.goal import SafetyGoal
 from conclave.engines.smt.limits import Limits
 from conclave.engines.smt.script import CertificateCheck
 from conclave.language.parameter_text import instantiate, parse_parameters
+from conclave.loading.find_model import find_model
 from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.results.verdict import Outcome
 from tests.editing import edited

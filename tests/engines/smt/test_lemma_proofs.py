@@ -11,7 +11,6 @@ import pytest
 
 from conclave.base.errors import ModelMistake
 from conclave.checking.adapters.symbolic import lemma_verdicts
-from conclave.checking.loading.find_model import find_model, shipped_mistakes
 from conclave.checking.run_engine import run_engine
 from conclave.checking.verify_certificate import check_certificate
 from conclave.engines.smt.lemmas.certificate import Obligations
@@ -20,6 +19,7 @@ from conclave.engines.smt.lemmas.prover import LemmaProof, LemmaProver, OpenErro
 from conclave.engines.smt.limits import Limits
 from conclave.language.model import Model
 from conclave.language.parameter_text import parameters_from_keywords
+from conclave.loading.find_model import find_model, shipped_mistakes
 from conclave.models.lamport import Lamport
 from conclave.regression.comparing.mutants import Mutant, mutants_of
 from conclave.semantics.requests.request import Request

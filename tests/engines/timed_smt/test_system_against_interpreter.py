@@ -6,7 +6,7 @@ from random import Random
 import pytest
 
 from conclave.checking.adapters.explorer.zones.check import require_exact_stalls
-from conclave.checking.time_method import time_method
+from conclave.deciding.time_method import time_method
 from conclave.engines.timed_smt.system import TimedSystem
 from conclave.engines.zones.automaton import Automaton, Kind
 from conclave.engines.zones.undecided import Undecided

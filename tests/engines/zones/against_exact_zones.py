@@ -8,8 +8,8 @@ from conclave.checking.adapters.explorer.zones.ahead import Ahead
 from conclave.checking.adapters.explorer.zones.findings import ZoneFindings
 from conclave.checking.adapters.explorer.zones.hulls import HullFindings
 from conclave.checking.adapters.explorer.zones.temporal import Conditions, compile_questions
-from conclave.checking.asking.background import Background
-from conclave.checking.time_method import time_method
+from conclave.deciding.asking.background import Background
+from conclave.deciding.time_method import time_method
 from conclave.engines.search.exploration import compile_for_search
 from conclave.engines.search.restored_runs import FullLink
 from conclave.engines.zones.audit import random_walk

@@ -6,10 +6,10 @@ from random import Random
 
 from conclave.base.errors import UsageError
 from conclave.checking.adapters.explorer.zones.check import check_with_zones
-from conclave.checking.asking.unknown import all_unknown
 from conclave.checking.dispatch import dispatch
-from conclave.checking.loading.find_model import find_model
-from conclave.checking.time_method import time_method
+from conclave.deciding.asking.unknown import all_unknown
+from conclave.deciding.time_method import time_method
+from conclave.loading.find_model import find_model
 from conclave.semantics.requests.forecast import Budget
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Cause, Outcome, Stop

@@ -6,8 +6,8 @@ from conclave.checking.adapters.explorer.zones.ahead import Ahead
 from conclave.checking.adapters.explorer.zones.eager import EagerFindings
 from conclave.checking.adapters.explorer.zones.findings import ZoneFindings
 from conclave.checking.adapters.explorer.zones.temporal import Conditions
-from conclave.checking.asking.background import Background
 from conclave.checking.verdicts.goals import final_goal
+from conclave.deciding.asking.background import Background
 from conclave.engines.search.exploration import compile_for_search
 from conclave.engines.zones.audit import random_walk
 from conclave.engines.zones.automaton import Automaton

@@ -3,7 +3,7 @@
 from random import Random
 
 from conclave import ANY
-from conclave.checking.loading.find_model import find_model
+from conclave.loading.find_model import find_model
 
 UNORDERED = {"order": ANY}
 PARTIAL = {"partial_sends": True, "crashes": 1}

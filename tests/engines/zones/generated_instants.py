@@ -2,7 +2,7 @@
 
 from random import Random
 
-from conclave.checking.loading.find_model import find_model
+from conclave.loading.find_model import find_model
 from tests.engines.zones import generated_timers
 
 HEAD = """from conclave import *

@@ -2,8 +2,8 @@
 
 from random import Random
 
-from conclave.checking.loading.find_model import find_model
 from conclave.language.network import ANY
+from conclave.loading.find_model import find_model
 
 HEAD = """from conclave import *
 class Generated(Election):

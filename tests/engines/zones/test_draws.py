@@ -10,8 +10,8 @@ import pytest
 from conclave import Election, Map, rule, timeout, when
 from conclave.checking.adapters.explorer.zones.check import check_folded, check_with_zones
 from conclave.checking.dispatch import dispatch
-from conclave.checking.loading.find_model import find_model
 from conclave.language.data.variant import copy_model, variant_of
+from conclave.loading.find_model import find_model
 from conclave.semantics.requests.forecast import Budget
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome

@@ -30,9 +30,9 @@ from conclave import (
     timeout,
     when,
 )
-from conclave.checking import budgets
 from conclave.checking.adapters.explorer.zones.eager import EagerFindings
-from conclave.checking.asking.background import Background
+from conclave.deciding import budgets
+from conclave.deciding.asking.background import Background
 from conclave.engines.audit.discrepancy import AuditError
 from conclave.engines.zones.graph import ZoneGraph
 from conclave.engines.zones.locality import Locality

@@ -6,8 +6,8 @@ from collections import Counter, deque
 import pytest
 
 from conclave.checking.dispatch import dispatch
-from conclave.checking.loading.find_model import find_model
 from conclave.language.timeouts.waits import wait
+from conclave.loading.find_model import find_model
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.requests.forecast import Budget
 from conclave.semantics.requests.request import Request

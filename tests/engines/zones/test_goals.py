@@ -11,7 +11,7 @@ from conclave.base.errors import ModelMistake
 from conclave.base.thresholds import LOW_THRESHOLDS
 from conclave.checking.run_engine import run_engine
 from conclave.checking.scopes.until_goal import answer_of
-from conclave.checking.time_method import time_method
+from conclave.deciding.time_method import time_method
 from conclave.language.data.variant import copy_model
 from conclave.regression.comparing.mutants import mutants_of
 from conclave.semantics.requests.forecast import Budget

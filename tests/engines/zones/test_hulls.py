@@ -13,7 +13,7 @@ from conclave.base.errors import ModelMistake
 from conclave.base.thresholds import LOW_THRESHOLDS
 from conclave.checking.adapters.explorer.zones.check import check_with_zones
 from conclave.checking.adapters.explorer.zones.temporal import ZoneRuns
-from conclave.checking.asking.unknown import all_unknown
+from conclave.deciding.asking.unknown import all_unknown
 from conclave.engines.zones.graph import ZoneGraph
 from conclave.engines.zones.search import Approximation, ZoneSearch, initial_locations
 from conclave.engines.zones.undecided import Undecided

@@ -3,7 +3,7 @@
 import pytest
 
 from conclave.checking.dispatch import dispatch
-from conclave.checking.time_method import time_method
+from conclave.deciding.time_method import time_method
 from conclave.language.data.sizes import open_sizes, resized
 from conclave.semantics.requests.request import Request
 from tests.durations.cases import case_of

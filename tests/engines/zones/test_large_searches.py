@@ -6,9 +6,9 @@ import pytest
 
 from conclave import Election, Map, Network, Param, check, receive, timeout, when
 from conclave.base.thresholds import LOW_THRESHOLDS
-from conclave.checking.asking.log import recording
 from conclave.checking.run_engine import run_engine
 from conclave.command.as_json import run_as_dict
+from conclave.deciding.asking.log import recording
 from conclave.engines.audit.discrepancy import AuditError
 from conclave.engines.zones.search import ZoneSearch
 from conclave.models.raft_timed import RaftTimed

@@ -6,9 +6,9 @@ import pytest
 
 from conclave import Election
 from conclave.checking.dispatch import dispatch
-from conclave.checking.loading.find_model import find_model
 from conclave.language.data.variant import copy_model
 from conclave.language.timeouts.timing import timing_of
+from conclave.loading.find_model import find_model
 from conclave.semantics.requests.forecast import Budget
 from conclave.semantics.requests.request import Request
 from tests.editing import edited

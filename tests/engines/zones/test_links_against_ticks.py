@@ -8,7 +8,7 @@ import pytest
 from conclave import ANY, UNLIMITED
 from conclave.base.errors import UsageError
 from conclave.checking.dispatch import dispatch
-from conclave.checking.loading.find_model import find_model
+from conclave.loading.find_model import find_model
 from conclave.semantics.requests.request import Request
 from tests.engines.zones.against_exact_zones import compare as compare_hulls
 from tests.engines.zones.against_ticks import compare, require_answers

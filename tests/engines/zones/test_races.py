@@ -8,10 +8,10 @@ import pytest
 from conclave.base.errors import ModelMistake
 from conclave.checking.adapters.explorer.zones.check import ZoneCheck
 from conclave.checking.adapters.explorer.zones.stages import StagedCheck
-from conclave.checking.asking.background import Background
-from conclave.checking.decision import has_run
 from conclave.checking.race_limit import FEW_RACES
-from conclave.checking.time_method import time_method
+from conclave.deciding.asking.background import Background
+from conclave.deciding.decision import has_run
+from conclave.deciding.time_method import time_method
 from conclave.engines.zones.undecided import Undecided
 from conclave.language.data.sizes import open_sizes, resized
 from conclave.regression.comparing.mutants import mutants_of

@@ -19,12 +19,12 @@ from conclave import (
     timeout,
     when,
 )
-from conclave.checking.loading.find_model import find_model
 from conclave.engines.counterexamples.confirm import confirm_lasso
 from conclave.engines.zones.symmetry import find_renamings
 from conclave.engines.zones.undecided import UnsupportedTime
 from conclave.language.steps import Step
 from conclave.language.timeouts.waits import ticks_of, wait
+from conclave.loading.find_model import find_model
 from conclave.refuting.saved.judging import judge
 from conclave.regression.comparing.mutants import mutants_of
 from conclave.regression.comparing.mutation_testing import NOT_PROVED, MutantStatus, run_mutants

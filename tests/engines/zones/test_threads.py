@@ -12,7 +12,7 @@ import pytest
 
 from conclave.base.thresholds import LOW_THRESHOLDS
 from conclave.base.waiting import Threads, threads_idle
-from conclave.checking.time_method import time_method
+from conclave.deciding.time_method import time_method
 from conclave.engines.search.exploration import compile_for_search
 from conclave.engines.zones.automaton import Automaton
 from conclave.engines.zones.graph import ZoneGraph

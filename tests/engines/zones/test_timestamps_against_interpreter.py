@@ -9,9 +9,9 @@ import pytest
 
 from conclave import ANY
 from conclave.checking.dispatch import dispatch
-from conclave.checking.loading.find_model import find_model
 from conclave.language.data.sizes import resized
 from conclave.language.instants import elapsed
+from conclave.loading.find_model import find_model
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome

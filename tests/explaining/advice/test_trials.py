@@ -5,13 +5,13 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from conclave import check
-from conclave.checking import budgets
-from conclave.checking.asking.supervisor import Supervisor
 from conclave.command.main import main
+from conclave.deciding import budgets
+from conclave.deciding.asking.supervisor import Supervisor
 from conclave.explaining.advice import advise
 from conclave.explaining.advice.terms import declare_term
+from tests.diagnosing.hints.flawed_elections import HASTY, HEAD, STALE, STANDBY, TIES, advice_of, explore
 from tests.editing import edited
-from tests.explaining.hints.flawed_elections import HASTY, HEAD, STALE, STANDBY, TIES, advice_of, explore
 from tests.language.snippets import load_class
 from tests.random_cases import cases
 

@@ -6,7 +6,6 @@ from random import Random
 import pytest
 
 from conclave import check
-from conclave.checking.loading.find_model import find_model
 from conclave.engines.zones.failovers import Waits
 from conclave.engines.zones.kernels_failovers import RECOVERED, UNSETTLED
 from conclave.explaining.failover.model_sampler import ModelSampler
@@ -14,6 +13,7 @@ from conclave.explaining.failover.planning import plan_experiment
 from conclave.language.rules import Pace, RuleKind
 from conclave.language.timeouts.waits import ticks_of
 from conclave.language.timers import has_instants
+from conclave.loading.find_model import find_model
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.requests.request import Request
 from conclave.specs.failover import goal_of_failover, has_working_leader

@@ -8,11 +8,11 @@ from typing import Any
 import pytest
 
 from conclave import Actor, Bool, Election, Map, Network, Range, Var, check, fault, receive, rule, when, within
-from conclave.checking.loading.find_model import find_model, shipped_mistakes
 from conclave.checking.run_engine import run_engine
 from conclave.explaining.shrinking.simplification import simplify_traces
 from conclave.language.parameter_text import parameters_from_keywords
 from conclave.language.timers import has_instants
+from conclave.loading.find_model import find_model, shipped_mistakes
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome
 from tests.random_cases import large, middle

@@ -12,12 +12,12 @@ from typing import Any
 import pytest
 
 from conclave import assert_holds, check
-from conclave.checking.loading.find_model import find_model
 from conclave.command.main import main
 from conclave.command.reports.false_parts import false_part_lines
 from conclave.explaining.why.false_parts import evaluation
 from conclave.explaining.why.false_parts.finding import with_false_parts
 from conclave.language.properties import invariants_of
+from conclave.loading.find_model import find_model
 from conclave.semantics.results.condition import Condition
 from conclave.semantics.results.verdict import Outcome, Verdict
 from conclave.semantics.traces.trace import Trace

@@ -6,8 +6,8 @@ import pytest
 
 from conclave import Model, Var, check, rule, temporal, when
 from conclave.engines.counterexamples.confirm import exit_after
+from conclave.engines.counterexamples.wording import describe_failure, describe_false, describe_true
 from conclave.engines.liveness.ltl.lasso_check import ObservedRun, Position
-from conclave.explaining.why.why_temporal import describe_failure, describe_false, describe_true
 from conclave.language.formulas.formula import (
     Formula,
     always,

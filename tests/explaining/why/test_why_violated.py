@@ -8,11 +8,11 @@ from typing import Any
 import pytest
 
 from conclave import Bool, Election, Map, Model, Network, Optional, Range, check, receive, rule, when
-from conclave.checking.loading.find_model import find_model
 from conclave.explaining.why.counterfactual import Counterfactual
 from conclave.explaining.why.why_violated import explain_violation
 from conclave.language.model import State
 from conclave.language.properties import Property, Scope
+from conclave.loading.find_model import find_model
 from conclave.semantics.results.statements import in_words
 from conclave.semantics.traces.trace import Trace
 from tests.command.reports.examples import Hasty, run

@@ -6,8 +6,8 @@ import pytest
 
 from conclave import check
 from conclave.base.errors import ModelMistake, UsageError
-from conclave.checking.loading.find_model import find_model
 from conclave.language.timeouts.timing import timing_of
+from conclave.loading.find_model import find_model
 
 HEAD = """\
 from conclave import *

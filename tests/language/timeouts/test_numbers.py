@@ -10,9 +10,9 @@ import pytest
 from conclave import check
 from conclave.base.errors import UsageError
 from conclave.base.exact import exact
-from conclave.checking.loading.find_model import find_model
 from conclave.language.parameter_text import parameters_from_table, parse_parameters, shown_parameters
 from conclave.language.timeouts.timing import timing_of
+from conclave.loading.find_model import find_model
 from conclave.regression.suites.grid import parse_ranges
 from conclave.semantics.results.assumptions import Assumption, AssumptionKind, gained
 

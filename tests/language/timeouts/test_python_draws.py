@@ -3,8 +3,8 @@
 import pytest
 
 from conclave.base.errors import ModelMistake
-from conclave.checking.loading.find_model import find_model
 from conclave.language.diagnostics.warnings import warnings_of
+from conclave.loading.find_model import find_model
 
 MODEL = """\
 import os, random, secrets

@@ -6,9 +6,9 @@ import pytest
 
 from conclave import Election, Map, Network, Param, receive, timeout, when, within
 from conclave.base.deadline import Cause
-from conclave.checking.asking.unknown import all_unknown
-from conclave.checking.decision import decide
 from conclave.checking.run_engine import run_engine
+from conclave.deciding.asking.unknown import all_unknown
+from conclave.deciding.decision import decide
 from conclave.refuting.first_runs.first_runs import FirstRuns, take_first_runs
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome, Stop, Verdict

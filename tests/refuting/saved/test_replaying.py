@@ -8,11 +8,11 @@ from runpy import run_path
 import pytest
 from hypothesis import note
 
-from conclave.checking.loading.find_model import find_model
 from conclave.checking.run_engine import run_engine
 from conclave.command.main import main
 from conclave.explaining.shrinking.simplification import simplify_traces
 from conclave.language.parameter_text import instantiate, parse_parameters
+from conclave.loading.find_model import find_model
 from conclave.refuting.saved.replaying import replay_saved
 from conclave.refuting.saved.saved_run import has_counterexample, read_saved_run, save
 from conclave.semantics.requests.request import Request

@@ -9,7 +9,7 @@ import pytest
 
 from conclave import Model, Var, rule
 from conclave.base.errors import UsageError
-from conclave.checking.loading.find_model import find_model
+from conclave.loading.find_model import find_model
 from conclave.models.bully import Bully
 from conclave.regression.comparing.mutants import mutants_of, mutations_in
 

@@ -6,8 +6,8 @@ from dataclasses import replace
 
 import pytest
 
-from conclave.checking.loading.find_model import find_model
 from conclave.command.new_election import my_election
+from conclave.loading.find_model import find_model
 from conclave.models.chang_roberts import ChangRoberts
 from conclave.regression.comparing.mutants import Mutant, mutants_of
 from conclave.regression.comparing.mutation_testing import MutantStatus, baseline_from_original, fingerprint, run_mutant

@@ -6,8 +6,8 @@ from random import Random
 import pytest
 from hypothesis import given, note
 
-from conclave.checking.loading.find_model import find_model
 from conclave.checking.run_engine import run_engine
+from conclave.loading.find_model import find_model
 from conclave.regression.comparing.difference import behavior_difference
 from conclave.semantics.requests.request import Request
 from tests.editing import edited

@@ -13,14 +13,14 @@ from typing import Any
 import pytest
 
 from conclave import check, check_faults
-from conclave.checking.loading.find_model import find_model, shipped_models
-from conclave.checking.sizes.sizing import fit_sizes
+from conclave.checking.sizing import fit_sizes
 from conclave.command.main import main
-from conclave.explaining.faults.faults import faults_of, switched_off
+from conclave.diagnosing.faults.faults import faults_of, switched_off
 from conclave.language.faults.clocks import Clocks
 from conclave.language.faults.links import UnreliableLinks
 from conclave.language.model import Model
 from conclave.language.timers import has_instants
+from conclave.loading.find_model import find_model, shipped_models
 from conclave.regression.faults.job import _provisional
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.requests.request import Request

@@ -5,8 +5,8 @@ from __future__ import annotations
 import io
 from contextlib import redirect_stderr, redirect_stdout
 
-from conclave.checking.loading.find_model import unload_edited
 from conclave.command.main import main
+from conclave.loading.find_model import unload_edited
 from conclave.regression.suites import result_cache
 
 

@@ -9,8 +9,8 @@ from pathlib import Path
 import pytest
 
 from conclave.checking.engine import engines
-from conclave.checking.loading.find_model import find_model, unload_edited
 from conclave.command.main import main
+from conclave.loading.find_model import find_model, unload_edited
 from conclave.regression.faults.job import FaultTableQuestion
 from conclave.regression.faults.rows import FaultRow, FaultTable
 from conclave.regression.faults.suite_text import suite_text

@@ -19,7 +19,7 @@ from hypothesis import HealthCheck, Phase, note, seed, settings
 from hypothesis import strategies as st
 from hypothesis.stateful import RuleBasedStateMachine, initialize, precondition, rule, run_state_machine_as_test
 
-from conclave.checking.loading import dependencies
+from conclave.loading import dependencies
 from conclave.semantics.native.kernels.load_kernels import kernel_cache_path, load_kernels
 from tests import random_cases
 from tests.editing import edited, with_reasons

@@ -14,7 +14,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from conclave.checking.adapters.every_n import small_instances
-from conclave.checking.loading.find_model import find_model, unload_edited
+from conclave.loading.find_model import find_model, unload_edited
 from conclave.regression.suites.bound_definitions import BoundFinder
 from conclave.regression.suites.check_suites import SuiteOptions, check_one
 from conclave.regression.suites.record import record
@@ -360,7 +360,7 @@ def test_a_model_gets_its_own_neighbor_whatever_else_is_imported(module: str) ->
 import sys
 sys.path.insert(0, "a")
 import {module} as first
-from conclave.checking.loading.find_model import find_model
+from conclave.loading.find_model import find_model
 assert find_model("b/m.py").top == 3 and sys.modules["{module}"] is first
 """
     subprocess.run([sys.executable, "-c", script], check=True)

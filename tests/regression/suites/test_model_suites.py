@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from conclave.checking.loading.find_model import find_model
+from conclave.loading.find_model import find_model
 from conclave.models import bully, raft_timed
 from conclave.models.bully import Bully
 from conclave.regression.suites.model_suites import smallest_first, suites_for

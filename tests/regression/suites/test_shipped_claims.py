@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from conclave.checking.loading.find_model import find_model
+from conclave.loading.find_model import find_model
 from conclave.regression.suites.check_suites import SuiteOptions, check_one
 from conclave.regression.suites.suite import Configuration, read_suite, suite_files
 from conclave.semantics.results.election_properties import almost_sure_claims

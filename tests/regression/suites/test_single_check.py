@@ -12,8 +12,8 @@ import pytest
 
 from conclave import check
 from conclave.base.deadline import Deadline
-from conclave.checking.loading.find_model import find_model
 from conclave.checking.scopes import any_stall
+from conclave.loading.find_model import find_model
 from conclave.regression.comparing.mutation_testing import MutantStatus, _classify, baseline_from_original
 from conclave.regression.suites import single_check
 from conclave.semantics.requests.widening import WIDENING_SECONDS

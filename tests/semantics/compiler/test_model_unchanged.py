@@ -7,11 +7,11 @@ from copy import copy
 import pytest
 
 from conclave import Counter, Election, Map, Range, Var, check, invariant, rule, when
-from conclave.checking.loading.find_model import find_model, shipped_models
 from conclave.language.data.counters import normal_form
 from conclave.language.timeouts.timing import TIMING
 from conclave.language.timeouts.waits import control_copy
 from conclave.language.timers import has_instants
+from conclave.loading.find_model import find_model, shipped_models
 from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.interpreter.interpreter import Interpreter
 

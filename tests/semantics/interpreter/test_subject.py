@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from conclave.checking.loading.find_model import find_model
+from conclave.loading.find_model import find_model
 from conclave.semantics.interpreter.rebinder import Rebinder
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.scope_text import belongs_to_environment
@@ -64,7 +64,7 @@ def test_a_model_does_not_load_what_only_other_subjects_need(name: str, needless
     file.write_text("from conclave import Actor, Program\nclass Plain(Actor):\n    pass\n")
     code = (
         "import sys\n"
-        "from conclave.checking.loading.find_model import find_model\n"
+        "from conclave.loading.find_model import find_model\n"
         f"find_model({name.format(file=file)!r})(n=2)\n"
         f"assert {needless!r} not in sys.modules\n"
     )

@@ -7,8 +7,8 @@ import numpy as np
 import pytest
 
 from conclave import ANY, Bool, Counter, Map, Model, Network, Optional, Range, Record, Var, receive, rule, when
-from conclave.checking.loading.find_model import find_model
 from conclave.engines.search.memory.sleep_sets import LabelKinds
+from conclave.loading.find_model import find_model
 from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.native import step
 from conclave.semantics.native.compiled import NativeSystem

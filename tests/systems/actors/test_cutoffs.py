@@ -6,8 +6,8 @@ from textwrap import indent
 import pytest
 
 from conclave import check
-from conclave.checking.loading.find_model import find_model
 from conclave.command.main import main
+from conclave.loading.find_model import find_model
 from conclave.semantics.requests.checker import Checker
 from conclave.semantics.results.limits import Limit, LimitKind
 from conclave.semantics.results.scope_text import Extent, Method

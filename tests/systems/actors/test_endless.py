@@ -5,7 +5,7 @@ import gc
 import pytest
 
 from conclave import Actor, Param, check
-from conclave.checking.asking.unknown import all_unknown, out_of_time
+from conclave.deciding.asking.unknown import all_unknown, out_of_time
 from conclave.engines.search.memory.memory_search import MemorySearch
 from conclave.semantics.requests.progress import Progress
 from conclave.systems.actors import checking as actors

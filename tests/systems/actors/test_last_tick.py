@@ -6,7 +6,7 @@ import pytest
 
 from conclave import check
 from conclave.base.deadline import Cause, GaveUp
-from conclave.checking.loading.find_model import find_model
+from conclave.loading.find_model import find_model
 from conclave.semantics.results.limits import LimitKind
 from conclave.systems.actors.durations import longest_duration
 

@@ -7,8 +7,8 @@ import pytest
 
 from conclave import check
 from conclave.base.deadline import Cause, OutOfTime
-from conclave.checking.loading.find_model import find_model
 from conclave.checking.run_engine import run_engine
+from conclave.loading.find_model import find_model
 from conclave.semantics.requests.request import Request
 from conclave.systems.actors.timelock import may_stop_time
 from tests.generation.drawing import strategy_of

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from pathlib import Path
 
-from conclave.checking.loading.find_model import find_model
+from conclave.loading.find_model import find_model
 from conclave.systems.logs.explain import Explanation, explain, parameters_for
 from conclave.systems.logs.files import LogFiles
 

@@ -10,8 +10,8 @@ from functools import cache
 from pathlib import Path
 
 from conclave.base.errors import UsageError
-from conclave.checking.loading.find_model import find_model
 from conclave.command.show_explanation import explanation_as_dict, explanation_result
+from conclave.loading.find_model import find_model
 from conclave.systems.logs.explain import Explanation, explain, parameters_for
 from conclave.systems.logs.files import LogFiles
 from tests.systems.logs.explained_files import MODELS

@@ -13,9 +13,9 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from conclave.base.errors import UsageError
-from conclave.checking.loading.find_model import find_model
 from conclave.command import progress
 from conclave.command.main import main
+from conclave.loading.find_model import find_model
 from conclave.systems.logs.event import Event, Logs
 from conclave.systems.logs.explain import Explanation, explain, parameters_for
 from conclave.systems.logs.files import LogFiles

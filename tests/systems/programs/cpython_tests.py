@@ -16,7 +16,7 @@ from pathlib import Path
 import pytest
 
 from conclave.base.errors import ModelMistake
-from conclave.checking.loading.find_model import find_model
+from conclave.loading.find_model import find_model
 from conclave.systems.actors.process import ActorEvent, ActorMove, EventKind, InternedMessage
 from conclave.systems.actors.sandbox import Retuned, call_sandboxed, capture_output, without_collector
 from conclave.systems.programs.machine.packets import Alarm

@@ -2,7 +2,7 @@
 
 import textwrap
 
-from conclave.checking.loading.find_model import find_model
+from conclave.loading.find_model import find_model
 from conclave.semantics.interpreter.rebinder import Rebinder
 from conclave.systems.actors.process import ActorEvent, ActorMove, EventKind
 from conclave.systems.actors.sandbox import Retuned, capture_output, without_collector

@@ -4,7 +4,7 @@ from contextlib import suppress
 from dataclasses import replace
 from textwrap import dedent, indent
 
-from conclave.checking.loading.find_model import find_model
+from conclave.loading.find_model import find_model
 from conclave.systems.actors.process import ActorEvent, EventKind
 from conclave.systems.actors.sandbox import Retuned, without_collector
 from conclave.systems.programs.behavior import ProgramBehavior, new_modules

@@ -1,6 +1,6 @@
 """Runs programs once, without faults and with the first option of each choice, and shows what they hold afterwards."""
 
-from conclave.checking.loading.find_model import find_model
+from conclave.loading.find_model import find_model
 from conclave.systems.actors.binding import rebind
 from conclave.systems.actors.sandbox import Retuned, without_collector
 from conclave.systems.programs.live.run import LiveRun, Rules

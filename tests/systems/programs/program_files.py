@@ -3,7 +3,7 @@
 import textwrap
 from pathlib import Path
 
-from conclave.checking.loading.find_model import find_model
+from conclave.loading.find_model import find_model
 from conclave.semantics.interpreter.rebinder import Rebinder
 
 EXAMPLES = Path(__file__).parents[3] / "examples"

@@ -14,9 +14,9 @@ import pytest
 
 from conclave import check
 from conclave.base.errors import ModelMistake, Position
-from conclave.checking.loading.find_model import find_model
 from conclave.command.main import main
 from conclave.language.diagnostics.import_draws import is_stdlib
+from conclave.loading.find_model import find_model
 from conclave.semantics.traces.timeline import TimelineEntry
 from conclave.systems.actors.growth import describe_growth
 from conclave.systems.actors.sandbox import StepAborted

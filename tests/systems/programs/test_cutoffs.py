@@ -3,7 +3,7 @@
 import pytest
 
 from conclave import check
-from conclave.checking.loading.find_model import find_model
+from conclave.loading.find_model import find_model
 from conclave.semantics.interpreter.rebinder import Rebinder
 from conclave.systems.programs import cutoffs, departures
 from tests.random_cases import middle

@@ -13,7 +13,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from conclave import PostgresServer, RedisServer, ZooKeeperServer, check
-from conclave.checking.loading.find_model import find_model
+from conclave.loading.find_model import find_model
 from conclave.systems.actors.rewriting import HIDDEN
 from conclave.systems.programs import departures
 from conclave.systems.programs.departures import DEPARTURES, Treatment

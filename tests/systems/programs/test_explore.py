@@ -9,9 +9,9 @@ from urllib.request import ProxyHandler, build_opener
 
 import pytest
 
-from conclave.checking.loading.find_model import find_model
-from conclave.checking.sizes.sizing import fit_sizes
+from conclave.checking.sizing import fit_sizes
 from conclave.command.reports.live import session as sessions
+from conclave.loading.find_model import find_model
 from conclave.semantics.interpreter.rebinder import Rebinder
 from tests.systems.programs.program_files import TIMELINES
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from conclave.checking.loading.find_model import find_model
+from conclave.loading.find_model import find_model
 from conclave.semantics.interpreter.rebinder import Rebinder
 from conclave.systems.actors.growth import describe_growth, growth_in, probe_rare_growth
 from conclave.systems.programs.machine import scheduler

@@ -5,8 +5,8 @@ from random import Random
 import pytest
 
 from conclave import check
-from conclave.checking.loading.find_model import find_model
 from conclave.errors import UsageError
+from conclave.loading.find_model import find_model
 from conclave.semantics.results.advisor import Advisor
 from conclave.systems.actors.binding import rebind
 from conclave.systems.actors.sandbox import Retuned, without_collector

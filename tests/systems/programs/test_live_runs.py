@@ -9,9 +9,9 @@ import pytest
 from conclave import check
 from conclave.base.deadline import Cause
 from conclave.base.work import Allowance
-from conclave.checking.loading.find_model import find_model
-from conclave.checking.sizes.sizing import fit_sizes
+from conclave.checking.sizing import fit_sizes
 from conclave.errors import ModelMistake
+from conclave.loading.find_model import find_model
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.interpreter.rebinder import Rebinder
 from conclave.semantics.results.verdict import Outcome

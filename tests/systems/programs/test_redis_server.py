@@ -13,8 +13,8 @@ import pytest
 from hypothesis import given
 
 from conclave import check
-from conclave.checking.loading.find_model import find_model
 from conclave.errors import ModelMistake
+from conclave.loading.find_model import find_model
 from conclave.semantics.interpreter.rebinder import Rebinder
 from conclave.systems.actors.growth import probe_growth
 from tests.generation.drawing import seeded, strategy_of

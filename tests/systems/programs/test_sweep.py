@@ -10,9 +10,9 @@ import pytest
 
 from conclave import ANY, check, check_faults
 from conclave.base.deadline import Deadline, OutOfTime
-from conclave.checking.loading.find_model import find_model
 from conclave.checking.run_engine import run_engine
 from conclave.command.main import main
+from conclave.loading.find_model import find_model
 from conclave.semantics.interpreter.rebinder import Rebinder
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome

@@ -9,17 +9,17 @@ from typing import TYPE_CHECKING
 from conclave.base.deadline import ENDINGS, GaveUp, deferring_first_ctrl_c, interruptible
 from conclave.base.thresholds import threshold
 from conclave.base.work import Tally, tallying
-from conclave.checking import budgets
 from conclave.checking.agenda.standing import Standing
-from conclave.checking.asking.abandoning import Abandonable
-from conclave.checking.asking.follow_up import Ask
-from conclave.checking.asking.ledger import Ledger, report_finding
-from conclave.checking.asking.log import note_marks
-from conclave.checking.asking.search import FoldedSearch
-from conclave.checking.asking.supervisor import Supervisor
-from conclave.checking.asking.unknown import STOPPED_AT_VIOLATION, all_unknown, stop_for_ending
-from conclave.checking.evidence import THE_MODEL
-from conclave.checking.time_method import time_method
+from conclave.deciding import budgets
+from conclave.deciding.asking.abandoning import Abandonable
+from conclave.deciding.asking.follow_up import Ask
+from conclave.deciding.asking.ledger import Ledger, report_finding
+from conclave.deciding.asking.log import note_marks
+from conclave.deciding.asking.search import FoldedSearch
+from conclave.deciding.asking.supervisor import Supervisor
+from conclave.deciding.asking.unknown import STOPPED_AT_VIOLATION, all_unknown, stop_for_ending
+from conclave.deciding.evidence import THE_MODEL
+from conclave.deciding.time_method import time_method
 from conclave.semantics.compiler.prepared import Prepared, preparing
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.progress import Progress

@@ -7,14 +7,14 @@ from conclave.base.deadline import Cause
 from conclave.base.exact import exact_text
 from conclave.base.text import map_parts
 from conclave.checking.agenda.standing import Standing
-from conclave.checking.asking.ledger import Entry
-from conclave.checking.asking.log import note_marks
-from conclave.checking.asking.simplest import supersedes
-from conclave.checking.asking.unknown import NO_STALLS, SMALLER
-from conclave.checking.decision import decide
-from conclave.checking.evidence import Carries, CoveredBy, Evidence, RelatedAnswer, SimplerRun, Weaker, Widened
-from conclave.checking.questions import longest_stall
 from conclave.checking.scopes.sequence import is_within
+from conclave.deciding.asking.ledger import Entry
+from conclave.deciding.asking.log import note_marks
+from conclave.deciding.asking.simplest import supersedes
+from conclave.deciding.asking.unknown import NO_STALLS, SMALLER
+from conclave.deciding.decision import decide
+from conclave.deciding.evidence import Carries, CoveredBy, Evidence, RelatedAnswer, SimplerRun, Weaker, Widened
+from conclave.deciding.questions import longest_stall
 from conclave.language.model import Model
 from conclave.language.timeouts.budget import EARLY_TIMEOUTS
 from conclave.language.timeouts.parameters import LONGEST_STALL, SLOW_LINKS

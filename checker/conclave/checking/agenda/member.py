@@ -9,16 +9,16 @@ from typing import NamedTuple
 from conclave.base.coroutine import end_turn
 from conclave.base.errors import InternalError
 from conclave.base.work import Allowance, spending, unmetered
-from conclave.checking import budgets
 from conclave.checking.agenda import table
 from conclave.checking.agenda.table import Attempt
-from conclave.checking.asking.follow_up import Ask
-from conclave.checking.asking.search import FoldedSearch
-from conclave.checking.asking.serialization import from_bytes, to_bytes
-from conclave.checking.asking.supervisor import detached
-from conclave.checking.asking.task import Task
-from conclave.checking.evidence import THE_MODEL
 from conclave.checking.scopes.report import Report
+from conclave.deciding import budgets
+from conclave.deciding.asking.follow_up import Ask
+from conclave.deciding.asking.search import FoldedSearch
+from conclave.deciding.asking.serialization import from_bytes, to_bytes
+from conclave.deciding.asking.supervisor import detached
+from conclave.deciding.asking.task import Task
+from conclave.deciding.evidence import THE_MODEL
 from conclave.language.data.variant import copy_model
 from conclave.language.model import Model
 from conclave.semantics.compiler.prepared import Prepared, preparing

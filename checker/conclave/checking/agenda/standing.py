@@ -5,8 +5,8 @@ from collections.abc import Collection
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
-from conclave.checking.asking.ledger import Ledger
-from conclave.checking.evidence import Tried
+from conclave.deciding.asking.ledger import Ledger
+from conclave.deciding.evidence import Tried
 from conclave.semantics.results.verdict import Run
 from conclave.semantics.results.weaker import Trial, TrialKind, WeakerAnswer
 

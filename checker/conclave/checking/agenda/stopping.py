@@ -1,11 +1,11 @@
 """The rule by which the attempts end a check before the user's question has ended."""
 
 from conclave.base.deadline import Cause
-from conclave.checking import budgets
 from conclave.checking.agenda.standing import Standing
-from conclave.checking.asking.ledger import names_stall
-from conclave.checking.asking.unknown import STOPPED_AT_VIOLATION
-from conclave.checking.time_method import time_method
+from conclave.deciding import budgets
+from conclave.deciding.asking.ledger import names_stall
+from conclave.deciding.asking.unknown import STOPPED_AT_VIOLATION
+from conclave.deciding.time_method import time_method
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import AUTO
 from conclave.semantics.results.verdict import ALL_DECIDED, Outcome, Stop, Verdict

@@ -7,11 +7,11 @@ from functools import partial
 from typing import TYPE_CHECKING
 
 from conclave.base.deadline import Cause, GaveUp, interruptible
-from conclave.checking.asking.background import Background, Job
-from conclave.checking.asking.search import Check
-from conclave.checking.asking.unknown import memory_note, ran_out_of_memory
-from conclave.checking.decision import decide
-from conclave.checking.evidence import (
+from conclave.deciding.asking.background import Background, Job
+from conclave.deciding.asking.search import Check
+from conclave.deciding.asking.unknown import memory_note, ran_out_of_memory
+from conclave.deciding.decision import decide
+from conclave.deciding.evidence import (
     CutShort,
     Evidence,
     only_runs,
@@ -27,7 +27,7 @@ from conclave.semantics.results.limits import LimitKind, chosen_among
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 
 if TYPE_CHECKING:
-    from conclave.checking.beyond.sample import Unbounded, WalkReport, WalksBeyond
+    from conclave.deciding.lifted.walks import Unbounded, WalkReport, WalksBeyond
 
 
 def beyond_horizon(check: Check) -> Iterator[Evidence]:
@@ -62,7 +62,7 @@ def start_first_walks(check: Check) -> None:
     # For LTL the unbounded copy comes first, and may leave nothing to sample.
     if has_bound(model) and all(is_ctl(formula) for _, formula in request.selection.temporal):
         # The guess is that every property will hold up to the horizon.
-        from conclave.checking.beyond.sample import WalksBeyond, walks_key
+        from conclave.deciding.lifted.walks import WalksBeyond, walks_key
 
         sample = WalksBeyond(_testable(request), {}, is_brief=False)
         check.background.start(Job(walks_key(model, sample), model, partial(_first_walks, request, sample)))
@@ -102,8 +102,8 @@ def _look_beyond(request: Request, result: Run, background: Background, is_brief
     names = _names_to_test(request, result)
     if not names or not _may_look_beyond(request):
         return
-    from conclave.checking.beyond.sample import Unbounded
     from conclave.checking.beyond.unbounded_search import check_unbounded, unbounded_evidence
+    from conclave.deciding.lifted.walks import Unbounded
 
     is_over = result.interrupted or request.deadline.is_over
     unbounded = Unbounded() if is_over else check_unbounded(request, result, names)
@@ -132,7 +132,7 @@ def _sample(
     request: Request, result: Run, names: Collection[str], unbounded: Unbounded, is_covered: bool
 ) -> WalksBeyond:
     """The properties that the compiler has left out stay in, since the first walks begin before that is known."""
-    from conclave.checking.beyond.sample import WalksBeyond
+    from conclave.deciding.lifted.walks import WalksBeyond
 
     tested = tuple(name for name in _testable(request) if name in names or name in result.left_out)
     from conclave.semantics.traces.widened_model import has_bound

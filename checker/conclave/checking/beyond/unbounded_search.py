@@ -4,12 +4,11 @@ from collections.abc import Collection, Iterator
 
 from conclave.base.deadline import Cause, GaveUp
 from conclave.base.errors import ModelMistake
-from conclave.checking import budgets
-from conclave.checking.asking.follow_up import follow_up
-from conclave.checking.beyond.sample import Unbounded
-from conclave.checking.beyond.unbounded_copy import unbounded_copy
-from conclave.checking.decision import extends
-from conclave.checking.evidence import (
+from conclave.checking.sizing import check_with_sizing
+from conclave.deciding import budgets
+from conclave.deciding.asking.follow_up import follow_up
+from conclave.deciding.decision import extends
+from conclave.deciding.evidence import (
     Evidence,
     Figure,
     Guarded,
@@ -17,7 +16,8 @@ from conclave.checking.evidence import (
     LookedBeyond,
     Ran,
 )
-from conclave.checking.sizes.sizing import check_with_sizing
+from conclave.deciding.lifted.unbounded_copy import unbounded_copy
+from conclave.deciding.lifted.walks import Unbounded
 from conclave.language.timeouts.parameters import AUTOMATIC, RESOLUTION
 from conclave.language.timeouts.settling import tying_timeouts
 from conclave.semantics.requests.request import Request

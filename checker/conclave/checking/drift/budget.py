@@ -9,14 +9,14 @@ from math import ceil
 from conclave.base.deadline import Cause
 from conclave.base.exact import as_fraction
 from conclave.base.thresholds import threshold
-from conclave.checking import budgets
-from conclave.checking.asking.follow_up import Ask
-from conclave.checking.asking.search_sequence import StandInSearch, is_open, seems_vacuous
 from conclave.checking.drift.candidates import lateness
 from conclave.checking.drift.retiming import with_drift_steps
 from conclave.checking.drift.searches import DriftSearches
-from conclave.checking.evidence import Relation, StandIn
-from conclave.checking.time_method import WIDENED_BY_DRIFT
+from conclave.deciding import budgets
+from conclave.deciding.asking.follow_up import Ask
+from conclave.deciding.asking.search_sequence import StandInSearch, is_open, seems_vacuous
+from conclave.deciding.evidence import Relation, StandIn
+from conclave.deciding.time_method import WIDENED_BY_DRIFT
 from conclave.language.data.variant import ClockSetting, with_clocks
 from conclave.language.model import Model
 from conclave.language.timeouts.timing import timing_of

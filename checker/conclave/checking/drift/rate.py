@@ -6,11 +6,11 @@ from math import ceil
 from conclave.base.deadline import Cause
 from conclave.base.errors import UsageError
 from conclave.base.exact import as_fraction
-from conclave.checking.asking.follow_up import Ask, follow_up
-from conclave.checking.asking.search_sequence import StandInSearch
 from conclave.checking.drift.candidates import EXACT, RateChoice, Rates, slow_sets
 from conclave.checking.drift.searches import DriftSearches
-from conclave.checking.time_method import ENGINES_WITH_DELAYS, time_method
+from conclave.deciding.asking.follow_up import Ask, follow_up
+from conclave.deciding.asking.search_sequence import StandInSearch
+from conclave.deciding.time_method import ENGINES_WITH_DELAYS, time_method
 from conclave.engines.smt.effort import BOUNDED
 from conclave.language.data.variant import ClockSetting, copy_model, with_clocks
 from conclave.language.model import Model

@@ -11,8 +11,8 @@ from typing import Any
 
 from conclave.base.deadline import check_deadlines
 from conclave.base.exact import as_fraction, exact, exact_text
-from conclave.checking.decision import has_run
-from conclave.checking.questions import has_default_stall
+from conclave.deciding.decision import has_run
+from conclave.deciding.questions import has_default_stall
 from conclave.language.classes.bound_rules import Expiry
 from conclave.language.data.variant import variant_of
 from conclave.language.model import Model

@@ -1,4 +1,4 @@
-"""The stand-ins for a model whose clocks drift, as a sequence of searches (``asking/search_sequence.py``).
+"""The stand-ins for a model whose clocks drift, as a sequence of searches (``deciding/asking/search_sequence.py``).
 
 Widened durations come first, and prove. Copies with fixed rates then supply what needs a real run: a counterexample,
 a lower bound on the time without a leader, or a run that puts a proved property to the test.
@@ -11,20 +11,20 @@ from functools import partial
 
 from conclave.base.deadline import Cause
 from conclave.base.errors import ModelMistake, UsageError
-from conclave.checking import budgets
-from conclave.checking.asking.follow_up import Ask, follow_up
-from conclave.checking.asking.log import asking_all, note_marks
-from conclave.checking.asking.search import sample
-from conclave.checking.asking.search_sequence import (
+from conclave.checking.dispatch import dispatch
+from conclave.deciding import budgets
+from conclave.deciding.asking.follow_up import Ask, follow_up
+from conclave.deciding.asking.log import asking_all, note_marks
+from conclave.deciding.asking.search import sample
+from conclave.deciding.asking.search_sequence import (
     Replay,
     SearchSequence,
     StandInSearch,
     may_be_vacuous,
     seems_vacuous,
 )
-from conclave.checking.decision import decide, has_run
-from conclave.checking.dispatch import dispatch
-from conclave.checking.evidence import Carries, Doubt, Relation, StandIn
+from conclave.deciding.decision import decide, has_run
+from conclave.deciding.evidence import Carries, Doubt, Relation, StandIn
 from conclave.language.data.sizes import size_overrides
 from conclave.language.data.variant import copy_model, variant_of, with_clocks
 from conclave.language.model import Model

@@ -3,9 +3,9 @@
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from conclave.checking import budgets
-from conclave.checking.asking.search import Check
-from conclave.checking.evidence import Carries, CutShort, Evidence, RelatedAnswer
+from conclave.deciding import budgets
+from conclave.deciding.asking.search import Check
+from conclave.deciding.evidence import Carries, CutShort, Evidence, RelatedAnswer
 from conclave.language.data.variant import copy_model, variant_of
 from conclave.language.formulas.formula import Formula
 from conclave.language.model import Model

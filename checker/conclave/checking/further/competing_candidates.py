@@ -10,13 +10,13 @@ from functools import partial
 from conclave.base.deadline import Cause, GaveUp, Interrupted
 from conclave.base.errors import UsageError
 from conclave.base.text import Summarized
-from conclave.checking import budgets
-from conclave.checking.asking.follow_up import follow_up, with_limits_of
-from conclave.checking.asking.ledger import report_finding
-from conclave.checking.asking.search import Check, obstacle_of, sample_unless_decided, search_or_sample
-from conclave.checking.asking.unknown import remedy_for
-from conclave.checking.decision import carries_over
-from conclave.checking.evidence import (
+from conclave.deciding import budgets
+from conclave.deciding.asking.follow_up import follow_up, with_limits_of
+from conclave.deciding.asking.ledger import report_finding
+from conclave.deciding.asking.search import Check, obstacle_of, sample_unless_decided, search_or_sample
+from conclave.deciding.asking.unknown import remedy_for
+from conclave.deciding.decision import carries_over
+from conclave.deciding.evidence import (
     Carries,
     CutShort,
     Doubt,

@@ -7,10 +7,10 @@ from random import Random
 
 from conclave.base.deadline import Cause, check_deadlines
 from conclave.base.errors import ModelFault, ModelMistake
-from conclave.checking import budgets
-from conclave.checking.asking.search import Check
-from conclave.checking.evidence import Doubt, Evidence, Vacuous
-from conclave.checking.sizes.sizing import fit_sizes
+from conclave.checking.sizing import fit_sizes
+from conclave.deciding import budgets
+from conclave.deciding.asking.search import Check
+from conclave.deciding.evidence import Doubt, Evidence, Vacuous
 from conclave.language.election import Election, has_leaders
 from conclave.language.model import Model
 from conclave.semantics.interpreter.interpreter import Interpreter

@@ -7,7 +7,7 @@ from itertools import islice
 from conclave.base.deadline import GaveUp, interruptible
 from conclave.base.errors import ConclaveError
 from conclave.base.work import Allowance, spending
-from conclave.checking.evidence import Evidence, Widened
+from conclave.deciding.evidence import Evidence, Widened
 from conclave.engines.counterexamples.confirm import Observer
 from conclave.engines.liveness.graph.valuation import met_goal
 from conclave.engines.liveness.resolve import resolve_atoms

@@ -6,12 +6,12 @@ if the run can use up its stalls and pauses without leaving it, since no limit m
 
 from collections.abc import Iterator
 
-from conclave.checking import budgets
-from conclave.checking.asking.follow_up import with_limits_of
-from conclave.checking.asking.search import Check
-from conclave.checking.cutoffs import cutoffs_of
-from conclave.checking.evidence import BoundedBy, Evidence, if_cut_short
-from conclave.checking.questions import FIRST_BUDGET
+from conclave.deciding import budgets
+from conclave.deciding.asking.follow_up import with_limits_of
+from conclave.deciding.asking.search import Check
+from conclave.deciding.cutoffs import cutoffs_of
+from conclave.deciding.evidence import BoundedBy, Evidence, if_cut_short
+from conclave.deciding.questions import FIRST_BUDGET
 from conclave.engines.counterexamples.confirm import reachability_goal
 from conclave.language.formulas.formula import Formula, Implies
 from conclave.language.model import Model

@@ -11,15 +11,14 @@ from functools import partial
 from conclave.base.deadline import Cause
 from conclave.base.numerals import plural
 from conclave.base.text import Text
-from conclave.checking import budgets
-from conclave.checking.asking.follow_up import as_search, follow_up, with_limits_of
-from conclave.checking.asking.ledger import report_finding
-from conclave.checking.asking.search import Check, obstacle_of, sample, search
-from conclave.checking.asking.unknown import memory_note, ran_out_of_memory
 from conclave.checking.beyond.revision import revise_beyond_horizon
-from conclave.checking.beyond.sample import WalksBeyond
-from conclave.checking.decision import carries_over, has_run
-from conclave.checking.evidence import (
+from conclave.deciding import budgets
+from conclave.deciding.asking.follow_up import as_search, follow_up, with_limits_of
+from conclave.deciding.asking.ledger import report_finding
+from conclave.deciding.asking.search import Check, obstacle_of, sample, search
+from conclave.deciding.asking.unknown import memory_note, ran_out_of_memory
+from conclave.deciding.decision import carries_over, has_run
+from conclave.deciding.evidence import (
     Carries,
     Doubt,
     Evidence,
@@ -27,8 +26,9 @@ from conclave.checking.evidence import (
     Unreached,
     if_cut_short,
 )
-from conclave.checking.questions import FIRST_BUDGET, TimingQuestion, further_questions
-from conclave.checking.timing.assumptions import notes_on_first_budget, rests_on_timing
+from conclave.deciding.lifted.walks import WalksBeyond
+from conclave.deciding.questions import FIRST_BUDGET, TimingQuestion, further_questions
+from conclave.deciding.timing.assumptions import notes_on_first_budget, rests_on_timing
 from conclave.language.params import UNLIMITED
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.timeouts.budget import has_unstated_budget

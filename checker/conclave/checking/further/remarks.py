@@ -5,11 +5,11 @@ from contextlib import suppress
 
 from conclave.base.deadline import Cause, GaveUp
 from conclave.base.extras import extra
-from conclave.checking.asking.search import Check
-from conclave.checking.evidence import Assumed, Evidence, only_runs
-from conclave.checking.knowledge.assumptions import assumed_knowledge, assumed_omissions
-from conclave.checking.knowledge.reachable_parties import assumed_reachable
-from conclave.checking.timing.urgency import assumed_clocks, assumed_delays, assumed_urgency
+from conclave.deciding.asking.search import Check
+from conclave.deciding.evidence import Assumed, Evidence, only_runs
+from conclave.deciding.knowledge.assumptions import assumed_knowledge, assumed_omissions
+from conclave.deciding.knowledge.reachable_parties import assumed_reachable
+from conclave.deciding.timing.urgency import assumed_clocks, assumed_delays, assumed_urgency
 from conclave.language.data.lifted_bounds import first_gap, with_gap_limit
 from conclave.language.data.types import OutOfRange
 from conclave.language.formulas.formula import is_ctl, is_reachability_only
@@ -36,7 +36,7 @@ def remarks(check: Check, compiled: Sequence[CompiledSteps]) -> Iterator[Evidenc
         yield ROOM_FOR_DUPLICATES
     yield from (Assumed(proof.property, [*assumed_reachable(check.request.model)]) for proof in check.proofs)
     if any(verdict.property == "recovery" for verdict in result.verdicts):
-        from conclave.explaining.hints.recovery import recovery_notes
+        from conclave.diagnosing.hints.recovery import recovery_notes
 
         yield from only_runs(recovery_notes(result))
 
@@ -96,7 +96,7 @@ def _hints_on_chosen_bounds(check: Check) -> Iterator[str]:
 
 
 def _culprits(check: Check, bounded: set[str]) -> list[str]:
-    from conclave.checking.sizes.growing_numbers import numbers_in_the_way
+    from conclave.deciding.sizes.growing_numbers import numbers_in_the_way
 
     with suppress(GaveUp):
         model = check.request.model
@@ -107,8 +107,8 @@ def _culprits(check: Check, bounded: set[str]) -> list[str]:
 def _common_start(check: Check) -> Iterator[Assumed]:
     if not bound_timers(check.result.model):
         return
-    from conclave.checking.timing.assumptions import rests_on_timing
-    from conclave.checking.timing.common_start import assumed_start
+    from conclave.deciding.timing.assumptions import rests_on_timing
+    from conclave.deciding.timing.common_start import assumed_start
 
     if proofs := [proof for proof in check.proofs if rests_on_timing(proof)]:
         start = assumed_start(check.result.model)
@@ -122,7 +122,7 @@ def _timing_by_hand(check: Check) -> Iterator[Assumed]:
         yield Assumed(proof.property, [*assumed_delays(model, proof), *assumed_urgency(model), *assumed_clocks(model)])
     if not has_timeouts(type(model)):
         return
-    from conclave.checking.timing.without_durations import assumed_expiries, assumed_waiting
+    from conclave.deciding.timing.without_durations import assumed_expiries, assumed_waiting
 
     for proof in check.proofs:
         if proof.property in check.request.selection.temporal_names:

@@ -10,9 +10,9 @@ from contextlib import suppress
 from conclave.base.deadline import Cause
 from conclave.base.errors import ModelFault, ModelMistake
 from conclave.base.text import Text
-from conclave.checking import budgets
-from conclave.checking.asking.search import Check
-from conclave.checking.evidence import Carries, Doubt, Evidence, RelatedAnswer, Vacuous, if_cut_short
+from conclave.deciding import budgets
+from conclave.deciding.asking.search import Check
+from conclave.deciding.evidence import Carries, Doubt, Evidence, RelatedAnswer, Vacuous, if_cut_short
 from conclave.language.election import Election
 from conclave.language.model import Model
 from conclave.language.rules import RuleKind

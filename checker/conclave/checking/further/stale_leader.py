@@ -11,10 +11,10 @@ from contextlib import suppress
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.extras import extra
 from conclave.base.work import Allowance, spending
-from conclave.checking import budgets
-from conclave.checking.asking.follow_up import Ask, follow_up, with_limits_of
-from conclave.checking.asking.search import search_or_sample
-from conclave.checking.evidence import CutShort, Evidence
+from conclave.deciding import budgets
+from conclave.deciding.asking.follow_up import Ask, follow_up, with_limits_of
+from conclave.deciding.asking.search import search_or_sample
+from conclave.deciding.evidence import CutShort, Evidence
 from conclave.language.data.variant import copy_model, variant_of
 from conclave.language.election import Election, has_lasting_cuts
 from conclave.language.timeouts.parameters import SLOW_LINKS

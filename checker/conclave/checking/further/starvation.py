@@ -7,13 +7,13 @@ from functools import partial
 
 from conclave.base.deadline import Cause
 from conclave.base.errors import ModelMistake
-from conclave.checking import budgets
-from conclave.checking.asking.follow_up import Ask, as_sample, follow_up, with_grace, with_limits_of
-from conclave.checking.asking.search import Check, search
-from conclave.checking.asking.unknown import remedy_for, starvation_reason
 from conclave.checking.beyond.revision import revise_beyond_horizon
-from conclave.checking.evidence import Assumed, CutShort, Doubt, Evidence
-from conclave.checking.time_method import Fallback, time_method
+from conclave.deciding import budgets
+from conclave.deciding.asking.follow_up import Ask, as_sample, follow_up, with_grace, with_limits_of
+from conclave.deciding.asking.search import Check, search
+from conclave.deciding.asking.unknown import remedy_for, starvation_reason
+from conclave.deciding.evidence import Assumed, CutShort, Doubt, Evidence
+from conclave.deciding.time_method import Fallback, time_method
 from conclave.language.data.variant import copy_model, variant_of
 from conclave.language.params import UNLIMITED
 from conclave.language.timeouts.budget import budget_of, with_early_timeouts

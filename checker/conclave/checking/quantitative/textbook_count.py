@@ -12,8 +12,8 @@ from typing import NamedTuple
 
 from conclave.base.deadline import check_deadlines
 from conclave.base.work import Allowance, spending
-from conclave.checking import budgets
-from conclave.checking.sizes.sizing import fit_sizes
+from conclave.checking.sizing import fit_sizes
+from conclave.deciding import budgets
 from conclave.engines.liveness.graph.labels import is_tick
 from conclave.language.model import Model, State
 from conclave.language.network import Order

@@ -1,7 +1,7 @@
 """Asks whether a ◐ that names only its stall holds for a stall of any length.
 
-The search has folded links (``engines/zones/folding.py``). With its proof, ``decision.py`` turns the ◐ into a ✓.
-The models that the comments name are in ``tests/witnesses/test_any_stall.py``.
+The search has folded links (``engines/zones/folding.py``). With its proof, ``deciding/decision.py`` turns the ◐ into a
+✓. The models that the comments name are in ``tests/witnesses/test_any_stall.py``.
 """
 
 from collections.abc import Iterator
@@ -10,16 +10,16 @@ from dataclasses import replace
 from functools import partial
 
 from conclave.base.errors import ModelMistake
-from conclave.checking import budgets
-from conclave.checking.asking.follow_up import follow_up
-from conclave.checking.asking.log import asking, logged
-from conclave.checking.asking.search import FoldedSearch, search
-from conclave.checking.asking.search_sequence import SearchSequence, StandInSearch
 from conclave.checking.engine import engines
-from conclave.checking.evidence import CutShort, Evidence, ForAnyStall, Ran, Relation, StandIn
-from conclave.checking.questions import asks_about_competition, starves_as_given
-from conclave.checking.time_method import allows_zones
-from conclave.checking.timing.assumptions import assumptions_on_links
+from conclave.deciding import budgets
+from conclave.deciding.asking.follow_up import follow_up
+from conclave.deciding.asking.log import asking, logged
+from conclave.deciding.asking.search import FoldedSearch, search
+from conclave.deciding.asking.search_sequence import SearchSequence, StandInSearch
+from conclave.deciding.evidence import CutShort, Evidence, ForAnyStall, Ran, Relation, StandIn
+from conclave.deciding.questions import asks_about_competition, starves_as_given
+from conclave.deciding.time_method import allows_zones
+from conclave.deciding.timing.assumptions import assumptions_on_links
 from conclave.language.data.lifted_bounds import is_saturated
 from conclave.language.data.variant import copy_model, variant_of
 from conclave.language.timeouts.parameters import SLOW_LINKS

@@ -9,17 +9,17 @@ from contextlib import suppress
 from dataclasses import replace
 
 from conclave.base.errors import ModelFault, ModelMistake, UsageError
-from conclave.checking import budgets
-from conclave.checking.asking.follow_up import as_search
-from conclave.checking.asking.ledger import Ledger
-from conclave.checking.asking.log import asking_all
-from conclave.checking.asking.search import FoldedSearch
-from conclave.checking.cutoffs import stall_cutoffs
-from conclave.checking.decision import decide, has_run, revise_limits
-from conclave.checking.evidence import THE_MODEL, BoundedBy, Carries, ForAnyStall, Relation, StandIn
 from conclave.checking.scopes.any_stall import any_stall
 from conclave.checking.scopes.report import Answer, CheckScope, Report, describe_answers, describe_failover, replayed
 from conclave.checking.scopes.sequence import EasierScope, is_within, shorter_stalls
+from conclave.deciding import budgets
+from conclave.deciding.asking.follow_up import as_search
+from conclave.deciding.asking.ledger import Ledger
+from conclave.deciding.asking.log import asking_all
+from conclave.deciding.asking.search import FoldedSearch
+from conclave.deciding.cutoffs import stall_cutoffs
+from conclave.deciding.decision import decide, has_run, revise_limits
+from conclave.deciding.evidence import THE_MODEL, BoundedBy, Carries, ForAnyStall, Relation, StandIn
 from conclave.language.model import Model
 from conclave.language.timeouts.budget import EARLY_TIMEOUTS
 from conclave.language.units import with_unit

@@ -8,16 +8,16 @@ from contextlib import suppress
 
 from conclave.base.deadline import Cause, GaveUp, interruptible
 from conclave.base.errors import ModelFault, ModelMistake, UsageError
-from conclave.checking.asking.follow_up import follow_up
-from conclave.checking.asking.ledger import Ledger, is_finding
-from conclave.checking.asking.log import asking_all
-from conclave.checking.asking.search import FoldedSearch
 from conclave.checking.engine import engines
-from conclave.checking.evidence import THE_MODEL, Tried
 from conclave.checking.race_limit import FEW_RACES, can_stall, trials_of
 from conclave.checking.scopes.report import Answer, CheckScope, Report, replayed
 from conclave.checking.scopes.sequence import EasierScope
-from conclave.checking.time_method import time_method
+from conclave.deciding.asking.follow_up import follow_up
+from conclave.deciding.asking.ledger import Ledger, is_finding
+from conclave.deciding.asking.log import asking_all
+from conclave.deciding.asking.search import FoldedSearch
+from conclave.deciding.evidence import THE_MODEL, Tried
+from conclave.deciding.time_method import time_method
 from conclave.language.timeouts.parameters import SLOW_LINKS
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EXPLORER
@@ -89,7 +89,7 @@ class _RaceSearch:
 
 def _stages(request: Request) -> Iterator[tuple[int, Run]]:
     """Yield the races and the results of the stages. If an open size overflows, begin again."""
-    from conclave.checking.sizes.sizing import enlarge_after_overflow, guess_first_sizes
+    from conclave.checking.sizing import enlarge_after_overflow, guess_first_sizes
 
     question = follow_up(request, guess_first_sizes(request, request.model), request.properties)
     question = question.with_listener(on_progress=request.listener.on_progress)

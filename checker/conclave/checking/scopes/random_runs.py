@@ -5,10 +5,10 @@ from contextlib import suppress
 
 from conclave.base.deadline import interruptible
 from conclave.base.errors import ModelFault, ModelMistake, UsageError
-from conclave.checking import budgets
-from conclave.checking.evidence import THE_MODEL, Tried
 from conclave.checking.scopes.report import Answer, CheckScope, Report, describe_answers, describe_random_violation
 from conclave.checking.scopes.sequence import fewer_nodes
+from conclave.deciding import budgets
+from conclave.deciding.evidence import THE_MODEL, Tried
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome
 from conclave.semantics.results.weaker import WeakerAnswer, describe_scope

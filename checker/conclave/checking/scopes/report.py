@@ -3,8 +3,8 @@
 from collections.abc import Callable, Collection, Sequence
 from typing import NamedTuple
 
-from conclave.checking.asking.search import FoldedSearch
-from conclave.checking.evidence import THE_MODEL, StandIn, Tried
+from conclave.deciding.asking.search import FoldedSearch
+from conclave.deciding.evidence import THE_MODEL, StandIn, Tried
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.cutoffs import CutoffKind, describe_cutoffs
 from conclave.semantics.results.election_properties import MAIN_PROPERTIES

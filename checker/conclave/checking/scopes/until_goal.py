@@ -9,15 +9,15 @@ from collections.abc import Iterator
 from contextlib import suppress
 
 from conclave.base.errors import ModelFault, ModelMistake
-from conclave.checking.asking.background import Background
-from conclave.checking.asking.ledger import is_finding
-from conclave.checking.asking.log import asking_all
-from conclave.checking.asking.search import Check, FoldedSearch
-from conclave.checking.claims import evidence_of
-from conclave.checking.decision import carried, decide
-from conclave.checking.evidence import Carries, Evidence, Relation, StandIn, Unasked, Widened
 from conclave.checking.scopes.report import Answer, CheckScope, Report
-from conclave.checking.time_method import allows_zones
+from conclave.deciding.asking.background import Background
+from conclave.deciding.asking.ledger import is_finding
+from conclave.deciding.asking.log import asking_all
+from conclave.deciding.asking.search import Check, FoldedSearch
+from conclave.deciding.claims import evidence_of
+from conclave.deciding.decision import carried, decide
+from conclave.deciding.evidence import Carries, Evidence, Relation, StandIn, Unasked, Widened
+from conclave.deciding.time_method import allows_zones
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.semantics.requests.forecast import Budget
 from conclave.semantics.requests.request import Request

@@ -26,7 +26,6 @@ from conclave.base.numerals import plural
 from conclave.base.open_time import CannotOpen, value_at
 from conclave.base.stack import call_on_large_stack
 from conclave.base.text import Summarized, brief_of
-from conclave.checking.asking.memory_guard import within_memory
 from conclave.checking.settings.question import SettingsQuestion, Unopened, invariants_of, open_question, share_of
 from conclave.checking.settings.ranges import Box
 from conclave.checking.settings.replaying import Replay, ReplayingOracle
@@ -36,6 +35,8 @@ from conclave.checking.settings.sampling import OwnCallback, Sampling
 from conclave.checking.settings.scope import assumed_in_box, covered_runs, cutoffs_in_box, proviso_in_box
 from conclave.checking.settings.spot_checks import SpotChecks
 from conclave.checking.settings.standstills import faces_against_standstills, may_stop_anywhere, standstill_in_tiles
+from conclave.deciding.asking.memory_guard import within_memory
+from conclave.diagnosing.faults.untried import UntriedFaults, faults_to_add, untried_faults, untried_in
 from conclave.engines.settings.cover import Cover
 from conclave.engines.settings.failover import Failover, longest_failover
 from conclave.engines.settings.formula import Condition, Cube
@@ -45,7 +46,6 @@ from conclave.engines.settings.oracle import Kind
 from conclave.engines.settings.polytope import Face, Polytope, point_of, satisfies, setting_of
 from conclave.engines.settings.samples import Interval, room
 from conclave.engines.settings.summary import Summary, summarize
-from conclave.explaining.faults.untried import UntriedFaults, faults_to_add, untried_faults, untried_in
 from conclave.language.diagnostics.warnings import warnings_of
 from conclave.language.isolation import describe_counted_leader
 from conclave.language.parameter_text import shown_parameters

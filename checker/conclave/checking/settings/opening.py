@@ -11,9 +11,9 @@ from conclave.base.exact import as_fraction
 from conclave.base.open_time import CannotOpen, Ranges, TooWide
 from conclave.checking.adapters.explorer.obsolete_proof import find_obsolete
 from conclave.checking.adapters.explorer.zones.check import require_exact_stalls
-from conclave.checking.sizes.sizing import enlarge_after_overflow, guess_first_sizes
-from conclave.checking.sizes.unrolling import reject_open_iteration
-from conclave.checking.time_method import time_method
+from conclave.checking.sizing import enlarge_after_overflow, guess_first_sizes
+from conclave.deciding.sizes.unrolling import reject_open_iteration
+from conclave.deciding.time_method import time_method
 from conclave.engines.settings.parametric import ParametricAutomaton
 from conclave.engines.zones.space import ZoneSpace
 from conclave.engines.zones.undecided import Undecided

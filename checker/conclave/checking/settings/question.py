@@ -15,16 +15,15 @@ from conclave.base.deadline import Deadline
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.exact import as_fraction, exact
 from conclave.base.open_time import CannotOpen
-from conclave.checking.loading.find_model import shipped_models
 from conclave.checking.settings.axes import Axis, axes_of, can_be_sampled, has_time
 from conclave.checking.settings.opening import open_around, open_model
 from conclave.checking.settings.ranges import Box, Commands, RangeWithUnits
+from conclave.diagnosing.faults.untried import faults_to_add
 from conclave.engines.settings.confirmation import existing_point
 from conclave.engines.settings.notation import lattice_texts
 from conclave.engines.settings.parametric import ParametricAutomaton
 from conclave.engines.settings.polytope import Setting, point_of, setting_of
 from conclave.engines.settings.samples import round_setting
-from conclave.explaining.faults.untried import faults_to_add
 from conclave.language.classes.referenced_names import reachable_names
 from conclave.language.model import Model
 from conclave.language.parameter_text import format_title, instantiate, parse_parameters, shown_parameters
@@ -33,6 +32,7 @@ from conclave.language.properties import Scope
 from conclave.language.time_values import as_intended
 from conclave.language.timeouts.open_ranges import check_ends
 from conclave.language.timeouts.parameters import AUTOMATIC, LONGEST_STALL, RESOLUTION, has_durations
+from conclave.loading.find_model import shipped_models
 from conclave.semantics.compiler.size_limits import require_size
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.request import Request

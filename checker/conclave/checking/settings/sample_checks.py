@@ -13,11 +13,11 @@ from conclave.base.cores import usable_cores
 from conclave.base.deadline import Cause, Deadline, GaveUp, without_deadlines
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.worker import Worker, wait_for_message
-from conclave.checking.asking.extras import without_new_proofs
-from conclave.checking.asking.serialization import from_bytes, to_bytes
 from conclave.checking.run_engine import run_engine
 from conclave.checking.settings.scope import covered_runs
-from conclave.explaining.hints.idle_parameters import with_idle_parameters
+from conclave.deciding.asking.extras import without_new_proofs
+from conclave.deciding.asking.serialization import from_bytes, to_bytes
+from conclave.diagnosing.hints.idle_parameters import with_idle_parameters
 from conclave.language.data.variant import copy_model
 from conclave.language.diagnostics.warnings import ModelWarning
 from conclave.language.model import Model

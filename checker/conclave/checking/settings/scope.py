@@ -5,9 +5,9 @@ from dataclasses import replace
 
 from conclave.base.form_text import form_text
 from conclave.base.text import Summarized
-from conclave.checking.cutoffs import cutoffs_of
 from conclave.checking.settings.standstills import may_stop_anywhere
-from conclave.checking.timing.assumptions import assumption_on_outages, assumptions_on_links
+from conclave.deciding.cutoffs import cutoffs_of
+from conclave.deciding.timing.assumptions import assumption_on_outages, assumptions_on_links
 from conclave.engines.settings.parametric import ParametricAutomaton
 from conclave.language.timeouts.parameters import LONGEST_STALL
 from conclave.semantics.results.assumptions import AssumptionKind, describe_delays

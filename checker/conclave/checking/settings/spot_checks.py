@@ -10,12 +10,12 @@ from itertools import product
 from conclave.base.deadline import Cause, Deadline, GaveUp, Interrupted, deadline_scope
 from conclave.base.errors import InternalError
 from conclave.base.exact import as_fraction
-from conclave.checking.asking.follow_up import Ask
-from conclave.checking.asking.search import search
 from conclave.checking.dispatch import dispatch
 from conclave.checking.run_engine import run_engine
 from conclave.checking.settings.question import SettingsQuestion, share_of
 from conclave.checking.settings.replaying import Replay
+from conclave.deciding.asking.follow_up import Ask
+from conclave.deciding.asking.search import search
 from conclave.engines.settings.failover import Failover
 from conclave.engines.settings.formula import Condition
 from conclave.engines.settings.parametric import ParametricAutomaton

@@ -9,7 +9,7 @@ from fractions import Fraction
 
 from conclave.base.open_time import LinearForm, value_at
 from conclave.checking.settings.spot_checks import SpotChecks
-from conclave.checking.timing.urgency import prompt_rules
+from conclave.deciding.timing.urgency import prompt_rules
 from conclave.engines.settings.cover import Cover
 from conclave.engines.settings.formula import Condition
 from conclave.engines.settings.oracle import Kind

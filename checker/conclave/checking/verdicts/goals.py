@@ -1,6 +1,6 @@
 """Finds the *goal* of a property such as ``eventually(p)``: a run that reaches it satisfies the property."""
 
-from conclave.checking.verdicts.violations import formula_errors
+from conclave.deciding.violations import formula_errors
 from conclave.engines.liveness.ltl.shapes import shape_of
 from conclave.engines.liveness.resolve import resolve_atoms
 from conclave.language.formulas.formula import TRUE, And, Formula, Implies, is_ctl, is_propositional, steps_of

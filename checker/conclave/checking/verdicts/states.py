@@ -17,9 +17,9 @@ from conclave.base.extras import extra
 from conclave.base.numerals import plural
 from conclave.base.text import Text
 from conclave.base.work import unmetered
-from conclave.checking.asking.unknown import SMALLER, WILL_NOT_FIT, remedy_for, stop_with_remedy
+from conclave.deciding.asking.unknown import SMALLER, WILL_NOT_FIT, remedy_for, stop_with_remedy
+from conclave.diagnosing.hints.lints import lint_model, reading_notes
 from conclave.engines.search.exploration import Exploration
-from conclave.explaining.hints.lints import lint_model, reading_notes
 from conclave.language.model import Model
 from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import NO_MODEL_ERROR, Property, Scope
@@ -155,7 +155,7 @@ def verdict_builder_for(exploration: Exploration) -> VerdictBuilder:
 @unmetered()  # the slices of a search, which end by the clock, decide how often a violation is replayed
 def violation_verdict(exploration: Exploration, k: int) -> Verdict:
     """Replay the path to the first state that violates the k-th property, and return its verdict."""
-    from conclave.checking.asking.spurious import unless_spurious
+    from conclave.deciding.asking.spurious import unless_spurious
 
     builder = verdict_builder_for(exploration)
     prop = exploration.properties[k]
@@ -202,7 +202,7 @@ def stop_reason(exploration: Exploration) -> Stop | None:
         f"with {plural(search.frontier, 'state')} in the frontier"
     )
 
-    from conclave.explaining.hints.growth_text import with_advice
+    from conclave.diagnosing.hints.growth_text import with_advice
 
     persistent = exploration.persistent
     cause = exploration.request.deadline.cause_of(Cause.INTERRUPT)

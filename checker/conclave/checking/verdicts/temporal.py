@@ -19,10 +19,10 @@ from weakref import WeakKeyDictionary
 from conclave.base.deadline import Cause
 from conclave.base.errors import ModelFault
 from conclave.base.text import Text
-from conclave.checking.asking.unknown import starved
 from conclave.checking.verdicts.excused_recovery import ALWAYS_EXCUSED, is_always_excused
 from conclave.checking.verdicts.fair_choices import assumed_choices
-from conclave.checking.verdicts.violations import confirm_violation, formula_errors
+from conclave.deciding.asking.unknown import starved
+from conclave.deciding.violations import confirm_violation, formula_errors
 from conclave.engines.liveness.decide import TemporalResult
 from conclave.engines.liveness.graph.lasso import Lasso
 from conclave.engines.liveness.graph.valuation import Valuation, initially_met_goal
@@ -365,7 +365,7 @@ def unreached_goal_note(runs: RunGraph, prop: TemporalProperty, formula: Formula
     if runs.sink is None:
         return ""
     from conclave.engines.counterexamples.confirm import reachability_goal
-    from conclave.explaining.why.why_temporal import describe_true
+    from conclave.engines.counterexamples.wording import describe_true
 
     goal = reachability_goal(resolve_atoms(runs.model, formula))
     if goal is None or runs.holds_somewhere(goal, valuation_of(runs, goal)):

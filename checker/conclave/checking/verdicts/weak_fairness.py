@@ -4,7 +4,7 @@ from collections.abc import Callable
 from contextlib import suppress
 
 from conclave.base.work import is_metered
-from conclave.checking.budgets import IN_PASSING_STATES
+from conclave.deciding.budgets import IN_PASSING_STATES
 from conclave.engines.liveness.run_graph import RunGraph
 from conclave.engines.liveness.symmetry.quotient_lasso import NeedsFullGraph
 from conclave.language.rules import FairnessGroup

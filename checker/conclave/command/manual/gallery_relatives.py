@@ -4,8 +4,8 @@ import inspect
 from functools import cache
 from pathlib import Path
 
-from conclave.checking.loading.find_model import shipped_mistakes, shipped_models
 from conclave.language.model import Model
+from conclave.loading.find_model import shipped_mistakes, shipped_models
 
 PLAIN = "plain-"
 """The beginning of the name of a short form."""

@@ -7,9 +7,9 @@ from dataclasses import replace
 from conclave.base.deadline import Cause, OutOfTime, deadline_scope
 from conclave.base.errors import ConclaveError
 from conclave.base.work import Allowance, spending
-from conclave.checking import budgets
-from conclave.checking.asking.extras import with_overtime
-from conclave.checking.asking.supervisor import Supervisor
+from conclave.deciding import budgets
+from conclave.deciding.asking.extras import with_overtime
+from conclave.deciding.asking.supervisor import Supervisor
 from conclave.explaining.advice import settings, terms, timing
 from conclave.explaining.advice.suggestion import Suggestion
 from conclave.explaining.advice.trials import AdviceTrial, run_trials

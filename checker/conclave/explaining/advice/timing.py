@@ -4,8 +4,8 @@ from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from typing import Any
 
-from conclave.checking.timing.urgency import has_clock
-from conclave.checking.timing.without_durations import declared_timeouts
+from conclave.deciding.timing.urgency import has_clock
+from conclave.deciding.timing.without_durations import declared_timeouts
 from conclave.engines.liveness.resolve import resolve_atoms
 from conclave.explaining.advice.suggestion import Suggestion
 from conclave.explaining.advice.views import loop_without_draws

@@ -12,11 +12,11 @@ from conclave.base.deadline import Deadline, GaveUp, interruptible
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.extras import extra
 from conclave.base.work import Allowance, spending
-from conclave.checking import budgets
-from conclave.checking.asking.log import recording
-from conclave.checking.asking.supervisor import Supervisor
-from conclave.checking.questions import FIRST_BUDGET
 from conclave.checking.run_engine import run_engine
+from conclave.deciding import budgets
+from conclave.deciding.asking.log import recording
+from conclave.deciding.asking.supervisor import Supervisor
+from conclave.deciding.questions import FIRST_BUDGET
 from conclave.explaining.advice.suggestion import Suggestion
 from conclave.explaining.shrinking.changes import Change
 from conclave.language.model import Model

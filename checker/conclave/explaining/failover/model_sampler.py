@@ -19,13 +19,14 @@ from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.exact import as_fraction, exact
 from conclave.base.numerals import format_count
 from conclave.base.waiting import Threads
-from conclave.checking import budgets
-from conclave.checking.lifted.lifting import extensible_ranges, lift_by, passes_bound
-from conclave.checking.questions import with_finer_tick
 from conclave.checking.settled_start import from_settled
-from conclave.checking.sizes.affordable import MAX_CAPACITY
-from conclave.checking.sizes.unrolling import reject_open_iteration, with_room_for_loops
-from conclave.checking.time_method import time_method
+from conclave.deciding import budgets
+from conclave.deciding.lifted.lifting import extensible_ranges, lift_by, passes_bound
+from conclave.deciding.questions import with_finer_tick
+from conclave.deciding.sizes.affordable import MAX_CAPACITY
+from conclave.deciding.sizes.unrolling import reject_open_iteration, with_room_for_loops
+from conclave.deciding.time_method import time_method
+from conclave.diagnosing.hints.idle_parameters import idle_in_model, idle_warnings
 from conclave.engines.search.exploration import compile_for_search
 from conclave.engines.search.restored_runs import FullLink
 from conclave.engines.zones.failovers import MAX_STEPS, FailoverWalker, Waits
@@ -37,7 +38,6 @@ from conclave.engines.zones.undecided import Undecided
 from conclave.explaining.failover.experiment import Experiment
 from conclave.explaining.failover.periods import Period, has_open_cycle, period_of
 from conclave.explaining.failover.sampler import Sampler
-from conclave.explaining.hints.idle_parameters import idle_in_model, idle_warnings
 from conclave.language.data.counters import with_dead_counters_of
 from conclave.language.data.sizes import Overflow, SizesTooLarge, open_sizes, resized
 from conclave.language.diagnostics.warnings import warnings_of

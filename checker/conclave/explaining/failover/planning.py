@@ -9,7 +9,7 @@ from typing import Any
 
 from conclave.base.errors import UsageError
 from conclave.base.exact import as_fraction, exact
-from conclave.checking.asking.fault_kinds import kind_of
+from conclave.deciding.asking.fault_kinds import kind_of
 from conclave.engines.zones.failovers import Strike
 from conclave.explaining.failover.experiment import CRASHES, Experiment
 from conclave.explaining.failover.subject import Failovers

@@ -14,8 +14,8 @@ from conclave.base.numerals import plural
 from conclave.base.stopwatch import activity
 from conclave.base.text import Text
 from conclave.base.work import Allowance, spending
-from conclave.checking import budgets
-from conclave.checking.asking.log import asking_all
+from conclave.deciding import budgets
+from conclave.deciding.asking.log import asking_all
 from conclave.explaining.several.barred_search import search_without, uses_in
 from conclave.explaining.several.minimal_sets import MinimalSets
 from conclave.explaining.shrinking.simplification import simplify_traces, sliced

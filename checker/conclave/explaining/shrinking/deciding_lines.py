@@ -6,12 +6,12 @@ from contextlib import redirect_stdout
 from typing import TYPE_CHECKING
 
 from conclave.engines.liveness.resolve import resolve_atoms
+from conclave.explaining.answers import WhyAnswer
 from conclave.language.formulas.formula import Formula
 from conclave.language.model import Model
 from conclave.language.properties import Property
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.property_selection import select_properties
-from conclave.semantics.results.answers import WhyAnswer
 from conclave.semantics.results.deciding_lines import DecidingFact
 from conclave.semantics.results.verdict import Outcome, Verdict
 from conclave.semantics.traces.trace import Trace

@@ -15,7 +15,7 @@ from conclave.base.work import (
     spending,
     unmetered,
 )
-from conclave.checking import budgets
+from conclave.deciding import budgets
 from conclave.language.model import Model
 from conclave.semantics.interpreter.interpreter import LIVE_STEPS
 from conclave.semantics.interpreter.subject import Traits

@@ -5,7 +5,7 @@ from collections import Counter
 from contextlib import suppress
 
 from conclave.base.errors import ConclaveError
-from conclave.checking.asking.fault_kinds import kind_of
+from conclave.deciding.asking.fault_kinds import kind_of
 from conclave.explaining.shrinking.changes import Change
 from conclave.language.params import UNLIMITED
 from conclave.language.rules import RuleKind

@@ -9,7 +9,7 @@ from contextlib import suppress
 from dataclasses import replace
 
 from conclave.base.errors import ModelFault
-from conclave.checking.asking.simplest import is_long_lasso, is_much_shorter
+from conclave.deciding.asking.simplest import is_long_lasso, is_much_shorter
 from conclave.explaining.shrinking.variant_search import VariantSearch
 from conclave.language.model import State
 from conclave.refuting.saved.judging import NoViolation, judge

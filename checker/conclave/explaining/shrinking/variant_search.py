@@ -7,11 +7,11 @@ from conclave.base.deadline import Deadline, GaveUp, interruptible
 from conclave.base.errors import ConclaveError
 from conclave.base.stack import call_on_large_stack
 from conclave.base.work import Allowance, spending
-from conclave.checking import budgets
-from conclave.checking.asking.log import recording
 from conclave.checking.dispatch import dispatch
 from conclave.checking.run_engine import run_engine
 from conclave.checking.settled_start import from_settled
+from conclave.deciding import budgets
+from conclave.deciding.asking.log import recording
 from conclave.explaining.shrinking.changes import Change
 from conclave.language.model import Model
 from conclave.language.timeouts.timing import timing_of

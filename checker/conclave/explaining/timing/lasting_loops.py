@@ -11,8 +11,8 @@ import numpy as np
 
 from conclave.base.deadline import GaveUp, deadline_scope
 from conclave.base.work import Allowance, spending, unmetered
-from conclave.checking import budgets
-from conclave.checking.time_method import Drift, time_method
+from conclave.deciding import budgets
+from conclave.deciding.time_method import Drift, time_method
 from conclave.engines.liveness.resolve import resolve_atoms
 from conclave.engines.search.exploration import compile_for_search
 from conclave.engines.zones.audit import search_after

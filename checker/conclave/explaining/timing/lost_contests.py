@@ -12,7 +12,8 @@ from functools import partial
 from typing import NamedTuple
 
 from conclave.base.exact import exact
-from conclave.checking.timing.passed_instants import passed_instant, with_moved_instant
+from conclave.deciding.timing.passed_instants import passed_instant, with_moved_instant
+from conclave.diagnosing.recording.cells import StatePath, value_at
 from conclave.explaining.timing.sums import (
     DELAY,
     LATE_MESSAGE,
@@ -30,7 +31,6 @@ from conclave.explaining.timing.unordered import is_heartbeat
 from conclave.explaining.why.blame import FaultEvents
 from conclave.explaining.why.causality import CausalGraph, differences
 from conclave.explaining.why.counterfactual import Counterfactual
-from conclave.explaining.why.slicing.cells import StatePath, value_at
 from conclave.language.data.types import Plain
 from conclave.language.faults.skew import OFFSET_VARIABLES
 from conclave.language.model import State

@@ -3,7 +3,7 @@
 from collections import Counter
 from collections.abc import Iterable
 
-from conclave.checking.timing.without_durations import declared_timeouts
+from conclave.deciding.timing.without_durations import declared_timeouts
 from conclave.language.classes.bound_rules import Expiry
 from conclave.language.classes.marks import mark_value
 from conclave.language.model import Model, Rule

@@ -8,11 +8,11 @@ from conclave.base.deadline import OutOfTime, interruptible
 from conclave.base.errors import ModelFault, ModelMistake
 from conclave.base.numerals import plural
 from conclave.base.work import unmetered
-from conclave.checking.asking.ledger import is_finding, report_finding
-from conclave.checking.asking.log import asking, logged
-from conclave.checking.asking.simplest import is_much_shorter
-from conclave.checking.evidence import Carries, Evidence, RelatedAnswer, SimplerRun
-from conclave.checking.time_method import Drift, method_of_timed_runs
+from conclave.deciding.asking.ledger import is_finding, report_finding
+from conclave.deciding.asking.log import asking, logged
+from conclave.deciding.asking.simplest import is_much_shorter
+from conclave.deciding.evidence import Carries, Evidence, RelatedAnswer, SimplerRun
+from conclave.deciding.time_method import Drift, method_of_timed_runs
 from conclave.language.classes.bytecode import is_user_class
 from conclave.language.data.lifted_bounds import is_lifted, is_widened
 from conclave.language.data.sizes import INT_SIZE, open_sizes

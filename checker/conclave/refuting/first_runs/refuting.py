@@ -8,8 +8,8 @@ from random import Random
 from typing import Any
 
 from conclave.base.errors import ModelFault, UsageError
-from conclave.checking import budgets
-from conclave.checking.sizes.saturation import with_real_runs
+from conclave.deciding import budgets
+from conclave.deciding.sizes.saturation import with_real_runs
 from conclave.engines.counterexamples.confirm import counts_steps
 from conclave.engines.liveness.resolve import resolve_atoms
 from conclave.language.formulas.formula import Formula, atoms_of, is_ctl

@@ -1,4 +1,4 @@
-"""Runs that outgrow a size. ``checking/sizes/sizing.py`` takes its guesses from them.
+"""Runs that outgrow a size. ``checking/sizing.py`` takes its guesses from them.
 
 A wrong guess costs time or gives *unknown*: the search itself notices an overflow, and a ◐ names a chosen bound.
 

@@ -12,7 +12,7 @@ from itertools import chain, islice
 
 from conclave.base.deadline import check_deadlines
 from conclave.base.errors import ModelFault, ModelMistake
-from conclave.checking import budgets
+from conclave.deciding import budgets
 from conclave.language.data.sizes import (
     INITIAL_SIZE,
     INTERPRETER_CAPACITY,

@@ -4,7 +4,7 @@ from contextlib import suppress
 from dataclasses import replace
 
 from conclave.base.errors import ModelFault
-from conclave.checking.verdicts import violations
+from conclave.deciding import violations
 from conclave.engines.counterexamples.confirm import (
     Observer,
     premise_of,

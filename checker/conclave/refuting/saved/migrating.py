@@ -11,10 +11,10 @@ from typing import NamedTuple
 
 from conclave.base.exact import exact_text
 from conclave.base.stack import call_on_large_stack
-from conclave.checking.loading.corrections import corrections_of
 from conclave.language.model import Model, State
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import has_waits, tick_of
+from conclave.loading.corrections import corrections_of
 from conclave.refuting.saved.fitting import as_saved
 from conclave.refuting.saved.following import Follower, initial_state
 from conclave.refuting.saved.replaying import replay_saved

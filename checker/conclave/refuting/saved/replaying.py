@@ -16,8 +16,8 @@ from conclave.base.deadline import Cause
 from conclave.base.errors import ModelFault
 from conclave.base.numerals import plural
 from conclave.base.stack import call_on_large_stack
-from conclave.checking.lifted.lifting import TypeTooSmall, extensible_capacities, extensible_ranges, lift
-from conclave.checking.questions import further_questions, has_default_stall, with_longer_stall
+from conclave.deciding.lifted.lifting import TypeTooSmall, extensible_capacities, extensible_ranges, lift
+from conclave.deciding.questions import further_questions, has_default_stall, with_longer_stall
 from conclave.engines.liveness.resolve import resolve_atoms
 from conclave.language.data.counters import ignoring_dead_counters, with_dead_counters_of
 from conclave.language.data.sizes import INFINITE_SIZE, INT_SIZE, Overflow, SizesTooLarge, resized

@@ -10,7 +10,6 @@ from typing import Any, NamedTuple
 from conclave.base.errors import UsageError
 from conclave.base.exact import exact_text, with_rounded_times
 from conclave.base.version import VERSION, is_version
-from conclave.checking.loading.corrections import former_defaults
 from conclave.language.data.counters import has_absolute_counters
 from conclave.language.data.types import MapType, Plain, Type
 from conclave.language.model import Model, Rule
@@ -23,6 +22,7 @@ from conclave.language.timeouts.stretching import fixed_rates
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import has_waits, is_wait, ticks_of
 from conclave.language.timers import START_OF_RUN, has_instants
+from conclave.loading.corrections import former_defaults
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 from conclave.semantics.traces.absolute_counters import with_absolute_counters

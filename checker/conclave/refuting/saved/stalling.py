@@ -5,7 +5,7 @@ from math import ceil
 
 from conclave.base.exact import Time, exact_text
 from conclave.base.text import join_sentences
-from conclave.checking.questions import longest_stall
+from conclave.deciding.questions import longest_stall
 from conclave.language.model import Model
 from conclave.language.rules import Pace
 from conclave.language.timeouts.timing import timing_of

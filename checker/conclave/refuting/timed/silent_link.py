@@ -11,10 +11,10 @@ from functools import partial
 from conclave.base.deadline import Cause, GaveUp, interruptible
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.work import Allowance, spending
-from conclave.checking.asking.backstops import doubts_after, with_backstop_notes
-from conclave.checking.asking.follow_up import follow_up, widening_work, with_limits_of
-from conclave.checking.asking.search import Check, search
-from conclave.checking.evidence import Carries, CutShort, Evidence, RelatedAnswer
+from conclave.deciding.asking.backstops import doubts_after, with_backstop_notes
+from conclave.deciding.asking.follow_up import follow_up, widening_work, with_limits_of
+from conclave.deciding.asking.search import Check, search
+from conclave.deciding.evidence import Carries, CutShort, Evidence, RelatedAnswer
 from conclave.language.data.variant import copy_model, variant_of
 from conclave.language.election import Election
 from conclave.language.properties import Scope

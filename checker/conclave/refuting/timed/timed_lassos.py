@@ -10,11 +10,11 @@ from dataclasses import replace
 from typing import NamedTuple
 
 from conclave.base.errors import ModelFault
-from conclave.checking import budgets
-from conclave.checking.beyond.unbounded_copy import unbounded_copy
-from conclave.checking.sizes.growing_numbers import growing_numbers
-from conclave.checking.sizes.saturation import CannotSaturate, with_real_numbers, with_real_runs
-from conclave.checking.verdicts.violations import confirm_violation, formula_errors
+from conclave.deciding import budgets
+from conclave.deciding.lifted.unbounded_copy import unbounded_copy
+from conclave.deciding.sizes.growing_numbers import growing_numbers
+from conclave.deciding.sizes.saturation import CannotSaturate, with_real_numbers, with_real_runs
+from conclave.deciding.violations import confirm_violation, formula_errors
 from conclave.engines.liveness.resolve import resolve_atoms
 from conclave.engines.search.restored_runs import FullLink
 from conclave.engines.search.search import NoConcreteRun

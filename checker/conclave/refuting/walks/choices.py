@@ -8,7 +8,7 @@ from dataclasses import replace
 from itertools import combinations
 
 from conclave.base.errors import Disabled
-from conclave.checking.lifted.number_parameters import chooses_numbers, has_numbers
+from conclave.deciding.lifted.number_parameters import chooses_numbers, has_numbers
 from conclave.language.data.types import IntType, OptionalType, Plain, RecordType, Type
 from conclave.language.model import Model, Rule, State
 from conclave.language.steps import Step

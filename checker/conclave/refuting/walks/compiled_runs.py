@@ -8,10 +8,10 @@ from functools import cache
 from random import Random
 
 from conclave.base.errors import ModelMistake
-from conclave.checking import budgets
-from conclave.checking.asking.background import Job, key_of
-from conclave.checking.asking.log import logged
-from conclave.checking.lifted.lifting import lift_by
+from conclave.deciding import budgets
+from conclave.deciding.asking.background import Job, key_of
+from conclave.deciding.asking.log import logged
+from conclave.deciding.lifted.lifting import lift_by
 from conclave.engines.search.random_walk import Walker
 from conclave.engines.search.shrinking import replay_labels, shrink
 from conclave.language.data.initial_values import InitialKind

@@ -6,7 +6,7 @@ from collections.abc import Collection, Hashable, Iterator, Mapping
 from contextlib import ExitStack, contextmanager
 from typing import Any
 
-from conclave.checking.lifted.named_numbers import Named, assign, named_values
+from conclave.deciding.lifted.named_numbers import Named, assign, named_values
 from conclave.language.classes.referenced_names import user_functions
 from conclave.language.data.domains import Domain, Range
 from conclave.language.data.sizes import nested_declarations

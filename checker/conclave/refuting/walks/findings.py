@@ -11,7 +11,7 @@ from dataclasses import replace
 from conclave.base.deadline import Cause
 from conclave.base.errors import ModelFault
 from conclave.base.text import join_sentences
-from conclave.checking.lifted.lifting import first_passed_bound
+from conclave.deciding.lifted.lifting import first_passed_bound
 from conclave.language.model import Model, Rule, State
 from conclave.language.steps import Step
 from conclave.refuting.walks.choices import rules_that_choose_collections

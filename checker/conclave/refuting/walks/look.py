@@ -18,17 +18,17 @@ from random import Random
 
 from conclave.base.deadline import Cause
 from conclave.base.errors import ModelFault
-from conclave.checking import budgets
-from conclave.checking.asking.background import Background
-from conclave.checking.asking.log import logged
-from conclave.checking.beyond.sample import RANDOM_RUNS, Unbounded, WalkReport, WalksBeyond, walks_key
-from conclave.checking.decision import decide
-from conclave.checking.evidence import (
+from conclave.deciding import budgets
+from conclave.deciding.asking.background import Background
+from conclave.deciding.asking.log import logged
+from conclave.deciding.decision import decide
+from conclave.deciding.evidence import (
     Carries,
     Evidence,
     RelatedAnswer,
 )
-from conclave.checking.lifted.lifting import TypeTooSmall, extensible_capacities, extensible_ranges, lift, passes_bound
+from conclave.deciding.lifted.lifting import TypeTooSmall, extensible_capacities, extensible_ranges, lift, passes_bound
+from conclave.deciding.lifted.walks import RANDOM_RUNS, Unbounded, WalkReport, WalksBeyond, walks_key
 from conclave.engines.counterexamples.confirm import counts_steps
 from conclave.engines.liveness.horizon.formulas import has_eventuality, may_have_bad_prefix
 from conclave.engines.liveness.resolve import resolve_atoms

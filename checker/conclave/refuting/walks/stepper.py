@@ -17,7 +17,7 @@ from typing import NamedTuple
 
 from conclave.base.deadline import check_deadlines
 from conclave.base.errors import FailedComputation, ModelFault
-from conclave.checking.lifted.lifting import check_room
+from conclave.deciding.lifted.lifting import check_room
 from conclave.engines.counterexamples.confirm import Observer
 from conclave.language.data.types import Plain
 from conclave.language.formulas.formula import Atom, Formula

@@ -13,11 +13,11 @@ from itertools import takewhile
 from math import inf
 
 from conclave.base.errors import ConclaveError, ModelFault
-from conclave.checking.beyond.sample import WALKS
-from conclave.checking.lifted.lifting import passes_bound
-from conclave.checking.lifted.named_numbers import Named, named_values, raised, widening_numbers
-from conclave.checking.lifted.number_parameters import chooses_numbers
-from conclave.checking.verdicts import violations
+from conclave.deciding import violations
+from conclave.deciding.lifted.lifting import passes_bound
+from conclave.deciding.lifted.named_numbers import Named, named_values, raised, widening_numbers
+from conclave.deciding.lifted.number_parameters import chooses_numbers
+from conclave.deciding.lifted.walks import WALKS
 from conclave.engines.counterexamples.confirm import rules_toward_goal
 from conclave.engines.liveness.resolve import resolve_atoms
 from conclave.language.classes.referenced_names import names_in_user_code

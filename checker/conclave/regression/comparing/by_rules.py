@@ -20,8 +20,8 @@ from typing import NamedTuple
 
 from conclave.base.errors import ModelMistake
 from conclave.base.numerals import plural
-from conclave.checking.questions import further_questions
-from conclave.checking.time_method import time_method
+from conclave.deciding.questions import further_questions
+from conclave.deciding.time_method import time_method
 from conclave.engines.audit.random_runs import RandomRunAudit
 from conclave.language.data.counters import ignoring_dead_counters
 from conclave.language.data.lifted_bounds import chosen_bounds

@@ -16,10 +16,10 @@ from pathlib import Path
 
 from conclave.base.errors import ConclaveError
 from conclave.base.sent_files import PACKAGE
-from conclave.checking.loading.dependencies import dependencies_of
-from conclave.checking.loading.find_model import find_model, models_in_file, name_of
-from conclave.checking.loading.model_files import model_files
 from conclave.language.model import Model
+from conclave.loading.dependencies import dependencies_of
+from conclave.loading.find_model import find_model, models_in_file, name_of
+from conclave.loading.model_files import model_files
 from conclave.regression.comparing.old_tree import (
     ModelVersion,
     OldTree,

@@ -4,7 +4,7 @@ from dataclasses import replace
 
 from conclave.base.deadline import Cause
 from conclave.base.errors import ModelMistake
-from conclave.checking.asking.unknown import all_unknown
+from conclave.deciding.asking.unknown import all_unknown
 from conclave.explaining.shrinking.simplification import simplify_traces
 from conclave.regression.comparing.difference import BehaviorDifference, EnterTree, VersionChange
 from conclave.regression.suites.deciding import decide

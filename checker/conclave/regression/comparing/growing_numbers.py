@@ -5,7 +5,7 @@ from dataclasses import replace
 
 from conclave.base.numerals import format_count
 from conclave.checking.dispatch import dispatch
-from conclave.checking.sizes.growing_numbers import growing_numbers
+from conclave.deciding.sizes.growing_numbers import growing_numbers
 from conclave.language.data.lifted_bounds import FIRST_BOUND, chosen_bounds, is_saturated
 from conclave.language.data.loop_sizes import with_whole_loops
 from conclave.language.data.sizes import (

@@ -16,11 +16,11 @@ from types import FunctionType, ModuleType
 
 from conclave.base.errors import Position, UsageError
 from conclave.base.syntax import first_line
-from conclave.checking.loading.model_files import identifiers_in
-from conclave.checking.loading.sibling_modules import package_of, sibling_imports
 from conclave.language.classes.bytecode import calls_base, is_user_class
 from conclave.language.election import Election
 from conclave.language.model import Model
+from conclave.loading.model_files import identifiers_in
+from conclave.loading.sibling_modules import package_of, sibling_imports
 
 _PLAIN = "conclave.models.plain."
 

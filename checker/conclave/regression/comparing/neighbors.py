@@ -14,9 +14,9 @@ from typing import Any
 from conclave.base.deadline import GaveUp, interruptible, reraising_ctrl_c
 from conclave.base.errors import ConclaveError, ModelMistake, UsageError
 from conclave.base.work import Allowance, spending
-from conclave.checking import budgets
 from conclave.checking.run_engine import run_engine
-from conclave.explaining.faults.faults import faults_of
+from conclave.deciding import budgets
+from conclave.diagnosing.faults.faults import faults_of
 from conclave.language.faults.skew import SKEW
 from conclave.language.model import Model
 from conclave.language.parameter_text import shown_parameters

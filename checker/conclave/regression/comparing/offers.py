@@ -17,10 +17,10 @@ from tomlkit.items import Table
 from conclave.base.errors import ConclaveError, UsageError
 from conclave.base.replace_file import replace_file
 from conclave.base.version import VERSION
-from conclave.checking import budgets
-from conclave.checking.loading.dependencies import dependencies_of
+from conclave.deciding import budgets
 from conclave.language.classes.bytecode import is_user_class
 from conclave.language.model import Model
+from conclave.loading.dependencies import dependencies_of
 from conclave.regression.comparing.changed_code import has_other_code
 from conclave.regression.comparing.git import git
 from conclave.regression.comparing.neighbors import (

@@ -24,11 +24,11 @@ from typing import Any
 
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.sent_files import PACKAGE
-from conclave.checking.loading.dependencies import is_checker_module
-from conclave.checking.loading.find_model import find_model
-from conclave.checking.loading.sibling_modules import NoBytecodeLoader, forget_folders_under, is_library
 from conclave.language.model import Model
 from conclave.language.parameter_text import instantiate, parameters_from_table, parse_parameters
+from conclave.loading.dependencies import is_checker_module
+from conclave.loading.find_model import find_model
+from conclave.loading.sibling_modules import NoBytecodeLoader, forget_folders_under, is_library
 from conclave.regression.comparing.git import git
 
 _MODEL_MODULE = re.compile(r"\bmodel_[0-9a-f]{16}$")

@@ -16,8 +16,8 @@ from pathlib import Path
 
 from conclave.base.deadline import Deadline
 from conclave.base.errors import ConclaveError, UsageError
-from conclave.checking import budgets
-from conclave.explaining.faults.faults import faults_of, in_units_of
+from conclave.deciding import budgets
+from conclave.diagnosing.faults.faults import faults_of, in_units_of
 from conclave.explaining.shrinking.simplification import simplify_traces
 from conclave.language.faults.survived import survived_faults
 from conclave.language.model import Model

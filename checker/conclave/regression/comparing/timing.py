@@ -14,7 +14,7 @@ from conclave.base.exact import exact_text, with_rounded_times
 from conclave.base.numerals import plural
 from conclave.base.stack import call_on_large_stack
 from conclave.checking.dispatch import dispatch
-from conclave.checking.questions import FIRST_BUDGET, further_questions
+from conclave.deciding.questions import FIRST_BUDGET, further_questions
 from conclave.language.model import Model
 from conclave.language.params import UNLIMITED
 from conclave.language.properties import NO_MODEL_ERROR

@@ -24,15 +24,15 @@ from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.numerals import plural
 from conclave.base.stack import call_on_large_stack
 from conclave.checking.further.remarks import limits_duplicates
-from conclave.checking.questions import (
+from conclave.checking.run_engine import run_engine
+from conclave.deciding.questions import (
     FIRST_BUDGET,
     asks_about_competition,
     further_questions,
     has_default_stall,
     longest_stall,
 )
-from conclave.checking.run_engine import run_engine
-from conclave.checking.time_method import time_method
+from conclave.deciding.time_method import time_method
 from conclave.explaining.shrinking.simplification import simplify_traces
 from conclave.language.data.loop_sizes import with_whole_loops
 from conclave.language.data.sizes import describe_sizes, open_sizes, size_overrides

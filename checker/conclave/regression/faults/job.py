@@ -16,15 +16,14 @@ from conclave.base.deadline import POLL_SECONDS, Cause, Deadline, without_deadli
 from conclave.base.errors import NoEffect
 from conclave.base.numerals import plural
 from conclave.base.scheduler import FIRST_TURN_SECONDS
-from conclave.checking.asking.unknown import all_unknown
-from conclave.checking.cutoffs import with_cutoffs
 from conclave.checking.engine import engines
-from conclave.checking.loading.find_model import violated_by_mistake
-from conclave.checking.questions import asks_about_competition, has_default_stall
 from conclave.checking.run_engine import run_engine
-from conclave.checking.time_method import needs_eager_steps
-from conclave.explaining.faults.faults import Fault, has_timed_links, rules_of, switched_off
-from conclave.explaining.hints.idle_parameters import idle_parameters
+from conclave.deciding.asking.unknown import all_unknown
+from conclave.deciding.cutoffs import with_cutoffs
+from conclave.deciding.questions import asks_about_competition, has_default_stall
+from conclave.deciding.time_method import needs_eager_steps
+from conclave.diagnosing.faults.faults import Fault, has_timed_links, rules_of, switched_off
+from conclave.diagnosing.hints.idle_parameters import idle_parameters
 from conclave.explaining.shrinking.simplification import simplify_traces
 from conclave.language.isolation import describe_counted_leader
 from conclave.language.model import Model
@@ -35,6 +34,7 @@ from conclave.language.timeouts.parameters import SLOW_LINKS
 from conclave.language.timeouts.timing import TooManyTicks
 from conclave.language.timeouts.waits import without_fine_ticks
 from conclave.language.units import time_unit_of
+from conclave.loading.find_model import violated_by_mistake
 from conclave.regression.faults.rows import FaultRow, Violation, caveat_of, command_line, overall
 from conclave.regression.suites.single_check import has_single_check, single_check, unless_large
 from conclave.semantics.compiler.compile import compile_model
@@ -142,7 +142,7 @@ _ENGINE_MODULES = (
     "conclave.semantics.native.compiled",
     "conclave.engines.search.memory.memory_search",
     "conclave.engines.audit.by_coverage",
-    "conclave.checking.sizes.sizing",
+    "conclave.checking.sizing",
 )
 
 

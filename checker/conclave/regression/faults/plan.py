@@ -11,10 +11,10 @@ from contextlib import suppress
 from dataclasses import replace
 
 from conclave.base.errors import ConclaveError
-from conclave.checking.questions import default_timing
-from conclave.checking.time_method import time_method
-from conclave.explaining.faults import faults
-from conclave.explaining.faults.faults import NO_FAULT, NO_FURTHER_FAULT, Fault
+from conclave.deciding.questions import default_timing
+from conclave.deciding.time_method import time_method
+from conclave.diagnosing.faults import faults
+from conclave.diagnosing.faults.faults import NO_FAULT, NO_FURTHER_FAULT, Fault
 from conclave.language.parameter_text import format_title, instantiate
 from conclave.language.timeouts.timing import timing_of
 from conclave.regression.faults.job import FaultTableQuestion

@@ -8,9 +8,9 @@ from dataclasses import replace
 from conclave.base.deadline import Deadline
 from conclave.base.numerals import plural
 from conclave.base.text import Summarized
-from conclave.checking.questions import default_timing
-from conclave.explaining.faults import faults
-from conclave.explaining.faults.faults import NO_FURTHER_FAULT
+from conclave.deciding.questions import default_timing
+from conclave.diagnosing.faults import faults
+from conclave.diagnosing.faults.faults import NO_FURTHER_FAULT
 from conclave.language.diagnostics.warnings import sorted_warnings
 from conclave.language.timeouts.competition import competing_timing
 from conclave.regression.faults.job import RECORD

@@ -18,7 +18,7 @@ from typing import Any
 from conclave.base.scheduler import FIRST_TURN_SECONDS, TRUST, Task
 from conclave.base.text import Text, join_clauses
 from conclave.base.worker import Worker
-from conclave.explaining.faults.faults import Fault
+from conclave.diagnosing.faults.faults import Fault
 from conclave.regression.faults.job import RECORD, Report
 from conclave.regression.faults.rows import FaultRow
 from conclave.semantics.results.engine_names import EXPLORER, SIMULATE

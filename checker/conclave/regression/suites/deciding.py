@@ -13,12 +13,12 @@ from dataclasses import replace
 from conclave.base.deadline import Cause, Deadline
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.text import Text
-from conclave.checking.cutoffs import with_cutoffs
-from conclave.checking.decision import revise_limits
 from conclave.checking.engine import engines
-from conclave.checking.evidence import Widened
 from conclave.checking.run_engine import run_engine
 from conclave.checking.settled_start import from_settled
+from conclave.deciding.cutoffs import with_cutoffs
+from conclave.deciding.decision import revise_limits
+from conclave.deciding.evidence import Widened
 from conclave.engines.smt.effort import INDUCTION
 from conclave.language.diagnostics.warnings import sorted_warnings, warnings_of
 from conclave.language.parameter_text import shown_parameters

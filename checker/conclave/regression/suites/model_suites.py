@@ -4,8 +4,8 @@ import sys
 from collections.abc import Sequence
 from pathlib import Path
 
-from conclave.checking.loading.find_model import name_of
 from conclave.language.model import Model
+from conclave.loading.find_model import name_of
 from conclave.regression.suites.suite import Configuration, Suite, read_suite, suite_files, suites_in
 from conclave.regression.suites.toml_values import read_toml
 from conclave.semantics.results.engine_names import EXPLORER

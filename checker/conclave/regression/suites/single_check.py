@@ -10,9 +10,9 @@ from collections.abc import Callable
 from dataclasses import replace
 
 from conclave.base.deadline import Cause
-from conclave.checking import budgets
-from conclave.checking.asking.abandoning import Abandonable
 from conclave.checking.run_engine import run_engine
+from conclave.deciding import budgets
+from conclave.deciding.asking.abandoning import Abandonable
 from conclave.language.model import Model
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import has_fine_ticks

@@ -52,10 +52,10 @@ from typing import Any
 from conclave.base.errors import Position, UsageError
 from conclave.base.is_file import is_file
 from conclave.base.version import VERSION, is_version, version_key
-from conclave.checking.loading.corrections import former_defaults
 from conclave.language.election import Election
 from conclave.language.faults.clocks import has_drift_steps
 from conclave.language.model import Model
+from conclave.loading.corrections import former_defaults
 from conclave.regression.suites.engine_keys import ENGINE_KEYS, OPTIONS, parse_engine_keys, suggestion
 from conclave.regression.suites.toml_values import as_int, as_text, get_flag, get_names, get_table, read_toml
 from conclave.semantics.results.costs import COST_KINDS

@@ -4,11 +4,11 @@ from collections.abc import Iterator
 from dataclasses import replace
 from itertools import zip_longest
 
-from conclave.checking.loading.corrections import corrections_of
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.timeouts.budget import has_unstated_budget
 from conclave.language.timeouts.parameters import LEADER_WITHIN
+from conclave.loading.corrections import corrections_of
 from conclave.regression.suites.earlier_limits import in_present_form, was_compared
 from conclave.regression.suites.evidence import is_unrefuted, uses_int
 from conclave.regression.suites.ledger import LedgerEntry, Topic, compared

@@ -13,7 +13,7 @@ from conclave.semantics.transitions.system import TransitionSystem
 
 _SYSTEMS: ContextVar[list[TransitionSystem]] = ContextVar("systems")
 FINDINGS: ContextVar[list[Any]] = ContextVar("findings")
-"""What ``checking/sizes/growing_numbers.py`` has learned from its own systems."""
+"""What ``deciding/sizes/growing_numbers.py`` has learned from its own systems."""
 
 
 @contextmanager

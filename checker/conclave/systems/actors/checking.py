@@ -30,7 +30,7 @@ from conclave.base.errors import UsageError
 from conclave.base.numerals import format_count
 from conclave.base.text import Summarized, Text
 from conclave.base.work import is_metered
-from conclave.checking.timing.common_start import assumed_start
+from conclave.deciding.timing.common_start import assumed_start
 from conclave.language.diagnostics.mistakes import raise_all
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR

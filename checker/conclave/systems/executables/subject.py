@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Any
 
 from conclave.base.deadline import Cause, Deadline
 from conclave.base.errors import ModelFault, UsageError
-from conclave.checking.asking.unknown import all_unknown
+from conclave.deciding.asking.unknown import all_unknown
 from conclave.explaining.failover.sampler import Sampler
 from conclave.explaining.failover.subject import Failovers
 from conclave.language.diagnostics.source_positions import class_position

@@ -36,8 +36,8 @@ from conclave.base.scheduler import FIRST_TURN_SECONDS, Scheduler, Task
 from conclave.base.text import Text
 from conclave.base.work import Allowance, spending
 from conclave.base.worker import is_worker, wait_for_message
-from conclave.checking.asking.unknown import all_unknown
-from conclave.checking.cutoffs import cutoffs_of
+from conclave.deciding.asking.unknown import all_unknown
+from conclave.deciding.cutoffs import cutoffs_of
 from conclave.language.isolation import describe_counted_leader
 from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import NO_MODEL_ERROR, Property, TemporalProperty

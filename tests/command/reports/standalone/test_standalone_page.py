@@ -31,7 +31,7 @@ from conclave import (
     within,
 )
 from conclave.base.errors import UsageError
-from conclave.checking.sizes.sizing import fit_sizes
+from conclave.checking.sizing import fit_sizes
 from conclave.command.reports.standalone import standalone_page
 from conclave.models.bully import Bully
 from conclave.models.chang_roberts import ChangRoberts

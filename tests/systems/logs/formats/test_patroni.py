@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from conclave.checking.loading.find_model import find_model
+from conclave.loading.find_model import find_model
 from conclave.systems.logs.event import FactKind
 from conclave.systems.logs.explain import Explanation, explain, parameters_for
 from conclave.systems.logs.files import LogFiles

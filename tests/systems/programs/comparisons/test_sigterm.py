@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from conclave.checking.loading.find_model import find_model
+from conclave.loading.find_model import find_model
 from conclave.systems.actors.process import ActorEvent, ActorMove, EventKind, InternedMessage
 from conclave.systems.actors.sandbox import Retuned, capture_output, without_collector
 from conclave.systems.actors.snapshot import Snapshot

@@ -9,7 +9,7 @@ from itertools import count
 from pathlib import Path
 
 from conclave.base.errors import ModelMistake
-from conclave.checking.loading.find_model import find_model
+from conclave.loading.find_model import find_model
 from conclave.systems.actors.process import ActorEvent, ActorMove, EventKind, InternedMessage
 from conclave.systems.actors.sandbox import Retuned, capture_output, without_collector
 from conclave.systems.programs.behavior import new_modules

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 from conclave.base.deadline import Cause
 from conclave.base.text import Text
 from conclave.checking.adapters.auto.policy import PortfolioPolicy
-from conclave.checking.decision import has_run
+from conclave.deciding.decision import has_run
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import (
     Outcome,

@@ -17,13 +17,13 @@ from conclave.base.deadline import Cause, Deadline
 from conclave.checking.adapters.auto.portfolio import Portfolio, has_endless_states
 from conclave.checking.adapters.explorer.engine import ExplorerEngine
 from conclave.checking.adapters.symbolic.engine import TRY_PROOFS
-from conclave.checking.asking.search import answer
-from conclave.checking.asking.supervisor import stated_memory
-from conclave.checking.asking.unknown import all_unknown, memory_note, with_skipped_properties
 from conclave.checking.beyond.revision import revise_beyond_horizon
 from conclave.checking.dispatch import check_with_open_sizes, search_with_sizes
 from conclave.checking.engine import Engine
-from conclave.checking.time_method import time_method
+from conclave.deciding.asking.search import answer
+from conclave.deciding.asking.supervisor import stated_memory
+from conclave.deciding.asking.unknown import all_unknown, memory_note, with_skipped_properties
+from conclave.deciding.time_method import time_method
 from conclave.engines.smt.effort import BOUNDED, INDUCTION
 from conclave.language.timeouts.expansion import active_repairs
 from conclave.language.timeouts.parameters import SLOW_LINKS

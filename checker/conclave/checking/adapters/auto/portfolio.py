@@ -25,10 +25,10 @@ from conclave.base.work import unmetered
 from conclave.checking.adapters.auto.answers import PortfolioAnswers
 from conclave.checking.adapters.auto.policy import Entrant, PortfolioPolicy, SearchState
 from conclave.checking.adapters.auto.stopping import StopPolicy
-from conclave.checking.asking.log import new_entry, record
-from conclave.checking.asking.unknown import all_unknown, out_of_time, ran_out_of_memory
 from conclave.checking.engine import engines
-from conclave.checking.time_method import time_method
+from conclave.deciding.asking.log import new_entry, record
+from conclave.deciding.asking.unknown import all_unknown, out_of_time, ran_out_of_memory
+from conclave.deciding.time_method import time_method
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request

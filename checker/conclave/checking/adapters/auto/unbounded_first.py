@@ -11,9 +11,9 @@ from dataclasses import replace
 
 from conclave.base.deadline import Cause
 from conclave.base.errors import ModelMistake
-from conclave.checking.asking.abandoning import Abandonable
-from conclave.checking.asking.log import asking
-from conclave.checking.time_method import time_method
+from conclave.deciding.asking.abandoning import Abandonable
+from conclave.deciding.asking.log import asking
+from conclave.deciding.time_method import time_method
 from conclave.language.data.sizes import open_sizes, resized, size_overrides
 from conclave.language.model import Model
 from conclave.semantics.requests.forecast import Budget
@@ -75,7 +75,7 @@ class UnboundedFirst:
         if self._is_tried or request.deadline.is_over:
             return
         self._is_tried = True
-        from conclave.checking.beyond.unbounded_copy import unbounded_copy
+        from conclave.deciding.lifted.unbounded_copy import unbounded_copy
 
         quiet = request.withholding_verdicts().with_listener(on_progress=self._watch_copy)
         question = quiet.with_tactics(budget=self._budget)
@@ -102,7 +102,7 @@ class UnboundedFirst:
 
 def _use_first_capacities(request: Request) -> Request:
     """Give zones their capacities early, so that one compiled copy serves both analyses of its numbers."""
-    from conclave.checking.sizes.sizing import guess_first_sizes
+    from conclave.checking.sizing import guess_first_sizes
     from conclave.semantics.traces.widened_model import has_within
 
     if time_method(request).is_by_zones and has_within(request.model):

@@ -11,9 +11,9 @@ from conclave.base.channel import Channel
 from conclave.base.deadline import Deadline
 from conclave.base.stack import call_on_large_stack
 from conclave.base.worker import Worker
-from conclave.checking.asking.serialization import from_bytes, to_bytes
 from conclave.checking.dispatch import dispatch
 from conclave.checking.engine import PortfolioRole
+from conclave.deciding.asking.serialization import from_bytes, to_bytes
 from conclave.engines.bdd.forking import release_managers
 from conclave.language.data.variant import copy_model
 from conclave.language.model import Model

@@ -3,7 +3,7 @@
 from typing import NamedTuple
 
 from conclave.base.errors import ModelMistake
-from conclave.checking.verdicts.violations import formula_errors
+from conclave.deciding.violations import formula_errors
 from conclave.engines.bdd.prover import ProofAttempt, Proved
 from conclave.engines.bdd.subject import ProofSubject
 from conclave.engines.bdd.variables import Unsupported

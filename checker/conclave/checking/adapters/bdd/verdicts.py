@@ -16,11 +16,11 @@ from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.numerals import plural
 from conclave.base.worker import is_worker
 from conclave.checking.adapters.bdd.vacuity import Vacuity, VacuityCheck, state_vacuity
-from conclave.checking.asking.in_worker import check_in_worker
-from conclave.checking.asking.unknown import compilation_stopped, stopped_by
 from conclave.checking.engine import timed_run
 from conclave.checking.verdicts.certificates import save_certificate
-from conclave.checking.verdicts.violations import formula_errors
+from conclave.deciding.asking.in_worker import check_in_worker
+from conclave.deciding.asking.unknown import compilation_stopped, stopped_by
+from conclave.deciding.violations import formula_errors
 from conclave.engines.audit.random_runs import RandomRunAudit
 from conclave.engines.bdd.confirm import ConfirmationScript
 from conclave.engines.bdd.diagrams import BYTES_PER_NODE

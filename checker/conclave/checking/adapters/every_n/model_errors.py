@@ -9,8 +9,8 @@ from inspect import iscode
 from conclave.base.deadline import GaveUp
 from conclave.base.errors import ConclaveError, FailedComputation
 from conclave.checking.adapters.every_n.small_instances import ALL_SIZES, MAX_NODES, MAX_STATES
-from conclave.checking.asking.follow_up import with_grace
 from conclave.checking.dispatch import dispatch
+from conclave.deciding.asking.follow_up import with_grace
 from conclave.language.classes.referenced_names import user_functions
 from conclave.language.data.variant import copy_model
 from conclave.language.model import Model

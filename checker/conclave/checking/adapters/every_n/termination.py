@@ -14,8 +14,8 @@ from typing import TYPE_CHECKING
 from conclave.base.deadline import Cause, OutOfTime
 from conclave.base.errors import ModelMistake, Position, UsageError
 from conclave.checking.adapters.every_n.failed_proofs import failed_validation
-from conclave.checking.asking.unknown import stop_with_remedy
 from conclave.checking.verdicts.certificates import CertificateWriter
+from conclave.deciding.asking.unknown import stop_with_remedy
 from conclave.engines.every_n.validation.errors import NotValidated
 from conclave.language.classes.marks import MEASURE, marked_names
 from conclave.language.lemmas import has_dedicated_lemma

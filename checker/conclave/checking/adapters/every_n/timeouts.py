@@ -9,8 +9,8 @@ from dataclasses import replace
 from conclave.base.deadline import Cause
 from conclave.base.errors import ModelMistake
 from conclave.checking.adapters.every_n.small_instances import SmallInstances
-from conclave.checking.asking.unknown import all_unknown
-from conclave.checking.questions import FALLBACK_BUDGET
+from conclave.deciding.asking.unknown import all_unknown
+from conclave.deciding.questions import FALLBACK_BUDGET
 from conclave.language.classes.referenced_names import is_mentioned
 from conclave.language.data.variant import copy_model
 from conclave.language.diagnostics.source_positions import class_position

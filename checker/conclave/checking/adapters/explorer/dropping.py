@@ -17,10 +17,10 @@ from conclave.base.thresholds import threshold
 from conclave.base.work import is_metered
 from conclave.checking.adapters.explorer.obsolete_proof import ObsoleteProof
 from conclave.checking.adapters.explorer.tiers import reporting_once
-from conclave.checking.asking.abandoning import Abandonable
-from conclave.checking.asking.log import logged_search, note_abandoned
-from conclave.checking.asking.unknown import failing_at, ran_out_of_memory
 from conclave.checking.verdicts.states import violation_verdict
+from conclave.deciding.asking.abandoning import Abandonable
+from conclave.deciding.asking.log import logged_search, note_abandoned
+from conclave.deciding.asking.unknown import failing_at, ran_out_of_memory
 from conclave.engines.search.exploration import Exploration, transition_words
 from conclave.engines.search.restored_runs import FullLink, satisfies
 from conclave.engines.search.search import NoConcreteRun

@@ -17,12 +17,12 @@ from typing import TYPE_CHECKING
 from conclave.base.deadline import Cause, GaveUp, cancel_alarm
 from conclave.base.errors import ModelFault
 from conclave.base.work import GRAPH_EDGE, is_metered, spend
-from conclave.checking.asking.spurious import unless_spurious
-from conclave.checking.asking.unknown import SMALLER, stop_with_remedy
-from conclave.checking.budgets import IN_PASSING_STATES
 from conclave.checking.further.changing_leaders import lasting_recovery
 from conclave.checking.verdicts.states import stop_reason, verdict_builder_for
 from conclave.checking.verdicts.temporal import evaluate_all, temporal_verdict, unreached_goal_note
+from conclave.deciding.asking.spurious import unless_spurious
+from conclave.deciding.asking.unknown import SMALLER, stop_with_remedy
+from conclave.deciding.budgets import IN_PASSING_STATES
 from conclave.engines.audit.by_coverage import audit_atoms
 from conclave.engines.liveness.run_graph import RunGraph, memory_after_graph
 from conclave.engines.search.exploration import Exploration, explore

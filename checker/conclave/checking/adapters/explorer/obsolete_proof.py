@@ -12,9 +12,9 @@ from conclave.base.deadline import OutOfTime, check_deadlines, deadline_scope, i
 from conclave.base.stopwatch import REDUCTIONS, activity
 from conclave.base.thresholds import threshold
 from conclave.base.work import Allowance, is_metered, spending
-from conclave.checking import budgets
 from conclave.checking.engine import has_bdd_library
-from conclave.checking.verdicts.violations import formula_errors
+from conclave.deciding import budgets
+from conclave.deciding.violations import formula_errors
 from conclave.engines.liveness.resolve import resolve_atoms
 from conclave.language.formulas.formula import CtlFormula, Formula, Next, StepAtom, atoms_of
 from conclave.language.properties import TemporalProperty

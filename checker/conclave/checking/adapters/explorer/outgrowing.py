@@ -4,9 +4,9 @@ from collections.abc import Callable
 from contextlib import suppress
 
 from conclave.base.deadline import OutOfTime, interruptible
-from conclave.checking import budgets
-from conclave.checking.asking.abandoning import Abandonable
-from conclave.checking.asking.unknown import failing_at
+from conclave.deciding import budgets
+from conclave.deciding.asking.abandoning import Abandonable
+from conclave.deciding.asking.unknown import failing_at
 from conclave.language.data.sizes import Overflow
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request

@@ -10,8 +10,8 @@ from collections.abc import Callable
 from typing import TYPE_CHECKING
 
 from conclave.base.deadline import deadline_scope, without_deadlines
-from conclave.checking.asking.abandoning import Abandonable
-from conclave.checking.asking.log import logged_search, note_abandoned
+from conclave.deciding.asking.abandoning import Abandonable
+from conclave.deciding.asking.log import logged_search, note_abandoned
 from conclave.language.classes.bytecode import is_user_class
 from conclave.language.faults.partial_sends import last_sent_variables
 from conclave.language.timeouts.timing import timing_of

@@ -94,7 +94,7 @@ class ReductionProof:
                 visible.append(formulas.terms.or_(predicate.error, formulas.terms.not_(predicate.value)))
 
         for temporal, formula in self._request.selection.temporal:
-            from conclave.checking.verdicts.violations import formula_errors
+            from conclave.deciding.violations import formula_errors
             from conclave.engines.counterexamples.confirm import premise_of
 
             with formula_errors(temporal):

@@ -23,7 +23,7 @@ from conclave.checking.verdicts.temporal import (
     valuation_with_witness,
     witness_of,
 )
-from conclave.checking.verdicts.violations import confirm_violation
+from conclave.deciding.violations import confirm_violation
 from conclave.engines.audit.by_coverage import audit_atoms
 from conclave.engines.counterexamples.confirm import premise_of, reachability_goal
 from conclave.engines.liveness.decide import find_vacuity

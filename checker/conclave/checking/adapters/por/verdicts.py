@@ -17,7 +17,7 @@ from dataclasses import replace
 from conclave.base.deadline import Cause, GaveUp, cancel_alarm, interruptible
 from conclave.base.numerals import plural
 from conclave.checking.adapters.por.proof import ReductionProof
-from conclave.checking.asking.unknown import all_unknown, compilation_stopped, stopped_by
+from conclave.deciding.asking.unknown import all_unknown, compilation_stopped, stopped_by
 from conclave.engines.bdd.variables import Unsupported
 from conclave.engines.search.exploration import Exploration, compile_for_search, explore
 from conclave.engines.search.search import NoConcreteRun, SearchStatus

@@ -7,9 +7,9 @@ from collections.abc import Callable
 from conclave.base.deadline import Cause, GaveUp, interruptible
 from conclave.base.errors import UsageError
 from conclave.base.numerals import plural
-from conclave.checking.asking.unknown import all_unknown, compilation_stopped
 from conclave.checking.engine import Engine, PortfolioRole
-from conclave.checking.time_method import Fallback, method_of_timed_runs
+from conclave.deciding.asking.unknown import all_unknown, compilation_stopped
+from conclave.deciding.time_method import Fallback, method_of_timed_runs
 from conclave.language.formulas.formula import Formula, is_ctl
 from conclave.language.parameter_text import shown_parameters
 from conclave.semantics.interpreter.subject import Traits

@@ -136,7 +136,7 @@ class Simulation:
 
             trace = finder.counterexample(self._walker)
             if trace is not None and not needs_trap(prop, trace):
-                from conclave.checking.verdicts import violations
+                from conclave.deciding import violations
 
                 verdict = self._builder.build(prop, Outcome.VIOLATED)
                 formula = resolve_atoms(trace.model, dict(self.request.selection.temporal)[prop])
@@ -191,7 +191,7 @@ def _lasso_finders(request: Request, native: NativeSystem) -> dict[TemporalPrope
         return {}
 
     from conclave.checking.adapters.simulate.lassos import LassoFinder
-    from conclave.checking.verdicts.violations import formula_errors
+    from conclave.deciding.violations import formula_errors
 
     model = native.system.model
     finders = {}

@@ -14,10 +14,10 @@ from conclave.base.errors import ModelMistake
 from conclave.base.numerals import format_count, plural
 from conclave.base.text import Text
 from conclave.checking.adapters.simulate.simulation import never_taken
-from conclave.checking.asking.unknown import all_unknown, stopped_by
-from conclave.checking.decision import decide
-from conclave.checking.evidence import Carries, RelatedAnswer, Tried
-from conclave.checking.time_method import Fallback, method_of_timed_runs
+from conclave.deciding.asking.unknown import all_unknown, stopped_by
+from conclave.deciding.decision import decide
+from conclave.deciding.evidence import Carries, RelatedAnswer, Tried
+from conclave.deciding.time_method import Fallback, method_of_timed_runs
 from conclave.refuting.timed.timed_runs import TimedRuns
 from conclave.semantics.requests.request import Request
 from conclave.semantics.requests.simulation_options import DEFAULT_RUNS, RUNS

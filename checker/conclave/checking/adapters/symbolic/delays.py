@@ -12,9 +12,9 @@ from conclave.base.numerals import plural
 from conclave.base.text import Text
 from conclave.checking.adapters.explorer.zones.check import require_exact_stalls
 from conclave.checking.adapters.symbolic.query import state_properties
-from conclave.checking.asking.unknown import all_unknown
 from conclave.checking.engine import timed_run
-from conclave.checking.time_method import time_method
+from conclave.deciding.asking.unknown import all_unknown
+from conclave.deciding.time_method import time_method
 from conclave.engines.audit.random_runs import RandomRunAudit
 from conclave.engines.search.exploration import compile_for_search
 from conclave.engines.smt.effort import BOUNDED

@@ -14,7 +14,7 @@ from typing import Any, ClassVar
 from conclave.base.cores import usable_cores
 from conclave.base.outputs import FileKind
 from conclave.checking.engine import Engine, PortfolioRole, timed_run
-from conclave.checking.time_method import time_method
+from conclave.deciding.time_method import time_method
 from conclave.engines.smt.effort import BOUNDED, INDUCTION, REACHABILITY, Effort, Stage
 from conclave.language.classes.marks import MEASURE, marked_names
 from conclave.language.formulas.formula import Formula, is_ctl

@@ -15,9 +15,9 @@ from pathlib import Path
 
 from conclave.base.deadline import Cause, GaveUp, Interrupted, interruptible
 from conclave.base.numerals import plural
-from conclave.checking.asking.unknown import compilation_stop, stopped_by
 from conclave.checking.verdicts.certificates import subject_with_sizes
-from conclave.checking.verdicts.violations import formula_errors
+from conclave.deciding.asking.unknown import compilation_stop, stopped_by
+from conclave.deciding.violations import formula_errors
 from conclave.engines.audit.random_runs import RandomRunAudit
 from conclave.engines.liveness.graph.step_names import matches_step_name, parse_step_names
 from conclave.engines.liveness.resolve import resolve_atoms

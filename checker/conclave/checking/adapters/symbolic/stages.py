@@ -19,9 +19,9 @@ from conclave.base.numerals import plural
 from conclave.base.text import Text
 from conclave.checking.adapters.symbolic.query import SymbolicQuery, compile_query, state_properties, state_verdict
 from conclave.checking.adapters.symbolic.temporal import TemporalCheck
-from conclave.checking.asking.unknown import compilation_stopped
 from conclave.checking.engine import Engine, timed_run
 from conclave.checking.verdicts.certificates import save_certificate, subject_with_sizes
+from conclave.deciding.asking.unknown import compilation_stopped
 from conclave.engines.audit.random_runs import RandomRunAudit
 from conclave.engines.smt.certificate import certificate as certificate_text
 from conclave.engines.smt.effort import BOUNDED, Stage

@@ -9,10 +9,10 @@ from functools import partial
 
 from conclave.base.deadline import Cause, OutOfTime, deadline_scope
 from conclave.base.work import Allowance, spending
-from conclave.checking import budgets
-from conclave.checking.asking.search_sequence import SearchSequence, StandInSearch
-from conclave.checking.asking.unknown import all_unknown
-from conclave.checking.evidence import Relation, StandIn
+from conclave.deciding import budgets
+from conclave.deciding.asking.search_sequence import SearchSequence, StandInSearch
+from conclave.deciding.asking.unknown import all_unknown
+from conclave.deciding.evidence import Relation, StandIn
 from conclave.engines.smt.effort import INDUCTION
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EXPLORER

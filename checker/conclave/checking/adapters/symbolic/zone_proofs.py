@@ -16,13 +16,13 @@ from conclave.checking.adapters.explorer.zones.check import check_with_zones, re
 from conclave.checking.adapters.symbolic.closed_zones import ClosedZones
 from conclave.checking.adapters.symbolic.query import state_properties
 from conclave.checking.adapters.symbolic.stages import require_one_property
-from conclave.checking.asking.unknown import stop_with_remedy
-from conclave.checking.cutoffs import stall_cutoffs
 from conclave.checking.engine import timed_run
-from conclave.checking.offsets import describe_offsets
-from conclave.checking.suspend_lengths import length_cutoffs
-from conclave.checking.time_method import allows_zones
 from conclave.checking.verdicts.certificates import save_certificate, subject_with_sizes
+from conclave.deciding.asking.unknown import stop_with_remedy
+from conclave.deciding.cutoffs import stall_cutoffs
+from conclave.deciding.offsets import describe_offsets
+from conclave.deciding.suspend_lengths import length_cutoffs
+from conclave.deciding.time_method import allows_zones
 from conclave.engines.search.exploration import compile_for_search
 from conclave.engines.smt.limits import Limits
 from conclave.engines.smt.numbers import Term

@@ -9,14 +9,14 @@ from typing import Any
 
 from conclave.base.errors import ConclaveError, UsageError
 from conclave.base.outputs import FileKind, write_output
-from conclave.checking.asking.memory_guard import within_memory
 from conclave.checking.dispatch import check_with_open_sizes
-from conclave.checking.questions import first_question
 from conclave.command.reports.live.simulator import StepSimulator
 from conclave.command.reports.markup import EMPTY, Markup, compressed_markup, element, resource
 from conclave.command.reports.page import client_script, live_page
 from conclave.command.reports.standalone.javascript import as_script, js_literal, packing_functions
 from conclave.command.reports.standalone.model_data import ModelData
+from conclave.deciding.asking.memory_guard import within_memory
+from conclave.deciding.questions import first_question
 from conclave.language.diagnostics.warnings import warnings_of
 from conclave.language.model import Model
 from conclave.language.parameter_text import title_of

@@ -12,6 +12,9 @@ from itertools import zip_longest
 from typing import Any
 
 from conclave.base.numerals import plural
+from conclave.diagnosing.recording.cells import show_cell
+from conclave.diagnosing.recording.events import Cell, Value, cells_read
+from conclave.explaining.answers import Section, WhyAnswer
 from conclave.explaining.expressions.expression_names import SELF, outer_names
 from conclave.explaining.expressions.shortening import shortened, with_magnitudes
 from conclave.explaining.expressions.shown_values import ShownValue, value_in
@@ -23,14 +26,11 @@ from conclave.explaining.why.questions.question import PropertyName, RulePattern
 from conclave.explaining.why.questions.reads import entries_of
 from conclave.explaining.why.questions.rules import RuleAnswers
 from conclave.explaining.why.questions.values import ValueAnswers
-from conclave.explaining.why.slicing.cells import show_cell
-from conclave.explaining.why.slicing.events import Cell, Value, cells_read
 from conclave.explaining.why.slicing.history import LOOK_BACK, History
 from conclave.explaining.why.slicing.obstacles import describe_state
 from conclave.explaining.why.slicing.wording import Wording, own_names
 from conclave.language.formulas.formula import Formula
 from conclave.language.properties import Property
-from conclave.semantics.results.answers import Section, WhyAnswer
 from conclave.semantics.results.deciding_lines import DecidingFact, DecidingLine, Reading
 from conclave.semantics.traces.trace import Trace
 from conclave.semantics.traces.trace_text import format_step

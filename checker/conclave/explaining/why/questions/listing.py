@@ -5,9 +5,8 @@ import re
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 
-from conclave.explaining.why.slicing.addressing import Addressing
-from conclave.explaining.why.slicing.cells import cell_name, cell_type
-from conclave.explaining.why.slicing.events import (
+from conclave.diagnosing.recording.cells import cell_name, cell_type
+from conclave.diagnosing.recording.events import (
     Branch,
     BranchKind,
     Effect,
@@ -17,6 +16,7 @@ from conclave.explaining.why.slicing.events import (
     Write,
     inputs_of,
 )
+from conclave.explaining.why.slicing.addressing import Addressing
 from conclave.explaining.why.slicing.wording import (
     Wording,
     is_from_helper,

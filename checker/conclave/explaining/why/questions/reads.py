@@ -4,8 +4,8 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import partial
 from typing import Any
 
-from conclave.explaining.why.slicing.cells import cell_name, cell_type
-from conclave.explaining.why.slicing.events import Cell, Value
+from conclave.diagnosing.recording.cells import cell_name, cell_type
+from conclave.diagnosing.recording.events import Cell, Value
 from conclave.explaining.why.slicing.wording import Wording, own_names
 from conclave.language.data.read_tracking import locations_read
 from conclave.language.data.types import BoolType, MapType

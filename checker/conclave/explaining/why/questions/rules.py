@@ -10,13 +10,14 @@ from itertools import islice, pairwise, takewhile
 
 from conclave.base.errors import Beyond, Disabled
 from conclave.base.numerals import plural
+from conclave.diagnosing.recording.cells import cell_value
+from conclave.diagnosing.recording.events import Cell
+from conclave.explaining.answers import Section
 from conclave.explaining.why.arrows import MessageOutcome
 from conclave.explaining.why.blame import FaultEvents
 from conclave.explaining.why.questions.listing import Listing
 from conclave.explaining.why.questions.question import RulePattern
 from conclave.explaining.why.questions.values import ValueAnswers
-from conclave.explaining.why.slicing.cells import cell_value
-from conclave.explaining.why.slicing.events import Cell
 from conclave.explaining.why.slicing.history import Point, StartCause
 from conclave.explaining.why.slicing.obstacles import describe_state, describe_times
 from conclave.language.data.read_tracking import locations_read
@@ -26,7 +27,6 @@ from conclave.language.model import Rule, State
 from conclave.language.steps import Step
 from conclave.language.timeouts.clock import RuleTimer
 from conclave.language.timeouts.timing import timing_of
-from conclave.semantics.results.answers import Section
 from conclave.semantics.results.deciding_lines import DecidingFact
 from conclave.semantics.traces.shown_variables import hidden_names
 from conclave.semantics.traces.trace_text import format_step, join_with_and

@@ -12,11 +12,12 @@ from operator import ne
 
 from conclave.base.numerals import plural
 from conclave.base.work import RECORDED_STEP, spend
+from conclave.diagnosing.recording.cells import cell_name, cell_value, show_cell
+from conclave.diagnosing.recording.events import Cell, Restart, Write
+from conclave.explaining.answers import Section
 from conclave.explaining.why.questions.listing import Listing
 from conclave.explaining.why.questions.reads import cells_behind
 from conclave.explaining.why.slicing.aims import Aim, change_of
-from conclave.explaining.why.slicing.cells import cell_name, cell_value, show_cell
-from conclave.explaining.why.slicing.events import Cell, Restart, Write
 from conclave.explaining.why.slicing.obstacles import Obstacle, Obstacles, describe_state
 from conclave.explaining.why.slicing.possible_effects import EffectKind
 from conclave.language.classes.overriding import member_position
@@ -24,7 +25,6 @@ from conclave.language.data.values import to_view
 from conclave.language.diagnostics.source_positions import is_checker_file, is_environment_file
 from conclave.language.rules import Pace
 from conclave.language.steps import Step
-from conclave.semantics.results.answers import Section
 from conclave.semantics.results.deciding_lines import DecidingFact, DecidingLine
 
 _MAX_STATES = 100

@@ -4,13 +4,13 @@ from collections.abc import Callable
 from dataclasses import dataclass, field, replace
 
 from conclave.base.errors import ConclaveError
-from conclave.explaining.why.slicing.cells import (
+from conclave.diagnosing.recording.cells import (
     cell_fields,
     cell_keys,
     cell_name,
     cell_type,
 )
-from conclave.explaining.why.slicing.events import Cell, Effect, Restart, Send, Write
+from conclave.diagnosing.recording.events import Cell, Effect, Restart, Send, Write
 from conclave.explaining.why.slicing.possible_effects import UNKNOWN, EffectKind, PossibleEffect
 from conclave.language.data.types import Plain
 from conclave.language.data.values import to_plain

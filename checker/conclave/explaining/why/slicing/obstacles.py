@@ -12,11 +12,8 @@ from functools import partial
 from itertools import islice, pairwise
 
 from conclave.base.work import EXAMINED_LINE, spend
-from conclave.explaining.why.arrows import Arrow, MessageOutcome
-from conclave.explaining.why.slicing.addressing import ANY, Addressing
-from conclave.explaining.why.slicing.aims import Aim
-from conclave.explaining.why.slicing.cells import cell_name, cell_value, show_cell
-from conclave.explaining.why.slicing.events import (
+from conclave.diagnosing.recording.cells import cell_name, cell_value, show_cell
+from conclave.diagnosing.recording.events import (
     Branch,
     BranchKind,
     Cell,
@@ -28,6 +25,9 @@ from conclave.explaining.why.slicing.events import (
     Write,
     inputs_of,
 )
+from conclave.explaining.why.arrows import Arrow, MessageOutcome
+from conclave.explaining.why.slicing.addressing import ANY, Addressing
+from conclave.explaining.why.slicing.aims import Aim
 from conclave.explaining.why.slicing.history import Point, StartCause
 from conclave.explaining.why.slicing.possible_effects import EffectKind, PossibleEffect, possible_effects
 from conclave.explaining.why.slicing.skipping import skipping_branch

@@ -2,9 +2,9 @@
 
 import ast
 
+from conclave.diagnosing.recording.events import Branch, BranchKind, Recording
 from conclave.explaining.why.slicing.addressing import ANY, Addressing, may_match
 from conclave.explaining.why.slicing.aims import Aim
-from conclave.explaining.why.slicing.events import Branch, BranchKind, Recording
 from conclave.explaining.why.slicing.possible_effects import PossibleEffect, innermost
 from conclave.explaining.why.slicing.wording import reads_state
 

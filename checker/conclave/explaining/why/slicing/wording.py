@@ -9,9 +9,8 @@ import re
 import sys
 from collections.abc import Iterable, Iterator
 
-from conclave.explaining.why.blame import FaultEvents
-from conclave.explaining.why.slicing.cells import cell_name, show_cell, show_part
-from conclave.explaining.why.slicing.events import (
+from conclave.diagnosing.recording.cells import cell_name, show_cell, show_part
+from conclave.diagnosing.recording.events import (
     Branch,
     BranchKind,
     Cell,
@@ -22,6 +21,7 @@ from conclave.explaining.why.slicing.events import (
     count_followed,
     inputs_of,
 )
+from conclave.explaining.why.blame import FaultEvents
 from conclave.explaining.why.slicing.history import History, TimerStart, Writer
 from conclave.language.classes.bound_rules import Expiry
 from conclave.language.diagnostics.source_positions import is_checker_file, is_environment_file

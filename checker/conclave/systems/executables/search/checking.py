@@ -15,8 +15,8 @@ from dataclasses import replace
 from conclave.base.deadline import Cause, GaveUp, cancel_alarm, interruptible
 from conclave.base.numerals import plural
 from conclave.base.text import Summarized
-from conclave.checking import budgets
-from conclave.checking.asking.unknown import all_unknown, stop_with_remedy
+from conclave.deciding import budgets
+from conclave.deciding.asking.unknown import all_unknown, stop_with_remedy
 from conclave.language.properties import NO_MODEL_ERROR, Scope
 from conclave.semantics.requests.checker import Checker, CodeChecker, EngineCall
 from conclave.semantics.requests.progress import Progress

@@ -5,13 +5,13 @@ from contextlib import suppress
 from typing import TYPE_CHECKING
 
 from conclave.base.work import tallying
-from conclave.checking.asking.background import Background, key_of
-from conclave.checking.asking.log import asking
+from conclave.deciding.asking.background import Background, key_of
+from conclave.deciding.asking.log import asking
 from conclave.language.model import Model
 from conclave.semantics.results.engine_names import EXPLORER
 
 if TYPE_CHECKING:
-    from conclave.checking.asking.task import Task
+    from conclave.deciding.asking.task import Task
 
 
 class Ahead[T]:

@@ -24,13 +24,13 @@ from collections.abc import Callable
 from functools import partial
 
 from conclave.base.stopwatch import AUDIT, activity
-from conclave.checking import budgets
 from conclave.checking.adapters.explorer.zones.ahead import Ahead
 from conclave.checking.adapters.explorer.zones.findings import AUDITS, ZoneFindings
 from conclave.checking.adapters.explorer.zones.hulls import HullFindings
 from conclave.checking.adapters.explorer.zones.temporal import Conditions
-from conclave.checking.asking.background import Background
-from conclave.checking.time_method import needs_eager_steps
+from conclave.deciding import budgets
+from conclave.deciding.asking.background import Background
+from conclave.deciding.time_method import needs_eager_steps
 from conclave.engines.zones.audit import Visit, random_walk
 from conclave.engines.zones.eager_audit import audit_eager_steps
 from conclave.engines.zones.graph import ZoneGraph

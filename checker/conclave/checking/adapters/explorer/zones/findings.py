@@ -19,11 +19,11 @@ from conclave.base.thresholds import threshold
 from conclave.base.work import Allowance, spending
 from conclave.checking.adapters.explorer.zones.ahead import Ahead
 from conclave.checking.adapters.explorer.zones.temporal import Conditions, UnluckyLoop, ZoneRuns
-from conclave.checking.asking.background import Background
-from conclave.checking.asking.spurious import unless_spurious
-from conclave.checking.decision import has_run
 from conclave.checking.further.changing_leaders import lasting_recovery
-from conclave.checking.time_method import ROUND_DURATIONS, Fallback, time_method
+from conclave.deciding.asking.background import Background
+from conclave.deciding.asking.spurious import unless_spurious
+from conclave.deciding.decision import has_run
+from conclave.deciding.time_method import ROUND_DURATIONS, Fallback, time_method
 from conclave.engines.liveness.graph.csr import BoolArray
 from conclave.engines.search.search import NoConcreteRun
 from conclave.engines.zones.audit import Visit, audit_zones

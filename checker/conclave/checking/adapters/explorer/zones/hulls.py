@@ -34,14 +34,14 @@ from typing import Any
 
 from conclave.base.thresholds import threshold
 from conclave.base.work import Allowance
-from conclave.checking import budgets
 from conclave.checking.adapters.explorer.zones.ahead import Ahead
 from conclave.checking.adapters.explorer.zones.findings import ZoneFindings, in_scope
 from conclave.checking.adapters.explorer.zones.temporal import Conditions, ZoneRuns
-from conclave.checking.asking.background import Background
-from conclave.checking.claims import evidence_of
-from conclave.checking.decision import carried
-from conclave.checking.evidence import REPLAYED, Carries, Relation, StandIn
+from conclave.deciding import budgets
+from conclave.deciding.asking.background import Background
+from conclave.deciding.claims import evidence_of
+from conclave.deciding.decision import carried
+from conclave.deciding.evidence import REPLAYED, Carries, Relation, StandIn
 from conclave.engines.search.restored_runs import FullLink
 from conclave.engines.search.search import NoConcreteRun
 from conclave.engines.zones.audit import Visit

@@ -10,8 +10,8 @@ from random import Random
 from conclave.base.deadline import check_deadlines
 from conclave.base.errors import ModelMistake
 from conclave.base.thresholds import threshold
-from conclave.checking import budgets
-from conclave.checking.time_method import method_of_timed_runs
+from conclave.deciding import budgets
+from conclave.deciding.time_method import method_of_timed_runs
 from conclave.engines.search.exploration import compile_for_search
 from conclave.engines.search.restored_runs import FullLink
 from conclave.engines.search.search import NoConcreteRun

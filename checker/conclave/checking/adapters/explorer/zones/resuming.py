@@ -19,8 +19,8 @@ from conclave.base.numerals import plural
 from conclave.checking.adapters.explorer.zones.ahead import Ahead
 from conclave.checking.adapters.explorer.zones.findings import MANY_ZONES, ZoneFindings
 from conclave.checking.adapters.explorer.zones.hulls import HullFindings
-from conclave.checking.asking.background import Background
 from conclave.checking.zone_checkpoint import Snapshot, ZoneCheckpoint
+from conclave.deciding.asking.background import Background
 from conclave.engines.liveness.graph.csr import Int64Array
 from conclave.engines.zones.audit import Visit
 from conclave.engines.zones.snapshots import digest_of

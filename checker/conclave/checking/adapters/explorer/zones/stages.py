@@ -10,12 +10,12 @@ from conclave.base.deadline import Cause
 from conclave.base.thresholds import threshold
 from conclave.checking.adapters.explorer.zones.check import ZoneCheck, without_dead_rules
 from conclave.checking.adapters.explorer.zones.findings import MANY_ZONES
-from conclave.checking.asking.background import Background
-from conclave.checking.asking.ledger import report_finding
-from conclave.checking.asking.log import logged_search
-from conclave.checking.decision import decide, has_run
-from conclave.checking.evidence import Tried
 from conclave.checking.race_limit import trials_of
+from conclave.deciding.asking.background import Background
+from conclave.deciding.asking.ledger import report_finding
+from conclave.deciding.asking.log import logged_search
+from conclave.deciding.decision import decide, has_run
+from conclave.deciding.evidence import Tried
 from conclave.engines.zones.search import Approximation
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EXPLORER

@@ -21,7 +21,7 @@ from conclave.checking.adapters.explorer.zones.horizon import Horizon
 from conclave.checking.adapters.explorer.zones.outages import Outages
 from conclave.checking.verdicts.excused_recovery import can_elect_after_loss
 from conclave.checking.verdicts.temporal import as_unlucky, valuation_of, with_vacuity, witness_of
-from conclave.checking.verdicts.violations import confirm_violation, formula_errors
+from conclave.deciding.violations import confirm_violation, formula_errors
 from conclave.engines.counterexamples.confirm import premise_of, reachability_goal
 from conclave.engines.liveness.ctl import exists_until
 from conclave.engines.liveness.decide import TemporalChecker, find_vacuity
