@@ -52,17 +52,20 @@ def replay(recordings: Mapping[str, Recording], only: str = "") -> float:
         forecast = recordings[EXPLORER].estimate_at(work[EXPLORER], 0.0)
         expected = math.inf if forecast is None else forecast / SPEED_UP
         policy.take_forecast(expected, work[EXPLORER] / SPEED_UP, recordings[EXPLORER].concurrency)
-        tasks = [policy.explorer, *policy.useful] if only else policy.tasks()
-        running = scheduler.give_turns(task for task in tasks if only in ("", task.name))
-        demands = {task: _demand(task.name, recordings[task.name], work[task.name]) for task in running}
-        for task in running:
-            recording = recordings[task.name]
-            work[task.name] += _TICK * demands[task] * min(1, CORES / sum(demands.values()))
-            policy.undecided -= {name for name, at in recording.decided.items() if at <= work[task.name]}
-            if isinstance(task, Entrant):
-                task.is_promising = recording.estimate_at(work[task.name], None) is not None
-                if recording.has_ended and work[task.name] >= recording.seconds:
-                    task.ending = "it has no more answers"
+        contenders = [policy.explorer, *policy.useful] if only else policy.contenders()
+        running = scheduler.give_turns(contender for contender in contenders if only in ("", contender.name))
+        demands = {
+            contender: _demand(contender.name, recordings[contender.name], work[contender.name])
+            for contender in running
+        }
+        for contender in running:
+            recording = recordings[contender.name]
+            work[contender.name] += _TICK * demands[contender] * min(1, CORES / sum(demands.values()))
+            policy.undecided -= {name for name, at in recording.decided.items() if at <= work[contender.name]}
+            if isinstance(contender, Entrant):
+                contender.is_promising = recording.estimate_at(work[contender.name], None) is not None
+                if recording.has_ended and work[contender.name] >= recording.seconds:
+                    contender.ending = "it has no more answers"
     return math.inf
 
 

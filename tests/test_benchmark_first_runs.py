@@ -12,7 +12,7 @@ from conclave.language.data.variant import AS_WRITTEN
 def test_only_the_rows_without_an_engine_are_no_search():
     searches = [
         PlanEntry("as given", "explorer", {}, {}, AS_WRITTEN, states=1200, seconds=4.0, answer="3 ✓"),
-        PlanEntry("without stalls", "explorer", {}, {}, AS_WRITTEN, seconds=9.0, is_in_background=True),
+        PlanEntry("without stalls", "explorer", {}, {}, AS_WRITTEN, seconds=9.0, is_in_worker=True),
     ]
     plan = plan_table(searches, {"start-up": 0.5, "proofs of reductions": 4.5}, 10.0)
     times, total = first_runs.times_outside_searches(f"latency  5 s\n\n{plan}")

@@ -139,16 +139,16 @@ def test_a_deadline_does_not_fire_in_a_finalizer(monkeypatch: pytest.MonkeyPatch
 
 
 def test_no_deadline_leaks_after_an_interrupt_at_a_block_boundary() -> None:
-    from conclave.base.deadline import deadline_scope
+    from conclave.base.deadline import under_deadline
 
-    with time_limit(Deadline()), deadline_scope(Deadline(0.0)):
-        never_left = deadline_scope(Deadline(0.0))
+    with time_limit(Deadline()), under_deadline(Deadline(0.0)):
+        never_left = under_deadline(Deadline(0.0))
         never_left.__enter__()
     check_deadlines()
     never_left.gen.close()  # as the garbage collector does, at any later time
     check_deadlines()
     with time_limit(Deadline()):
-        never_left = deadline_scope(Deadline(0.0))
+        never_left = under_deadline(Deadline(0.0))
         never_left.__enter__()
     check_deadlines()
 

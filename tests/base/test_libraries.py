@@ -9,7 +9,7 @@ from types import SimpleNamespace
 import z3
 from llvmlite import binding
 
-from conclave.base.deadline import Deadline, deadline_scope
+from conclave.base.deadline import Deadline, under_deadline
 from conclave.base.ray_cluster import ray_connection
 from conclave.base.worker import Worker
 from conclave.engines.bdd.discharge import MAX_INFLATION, discharge
@@ -60,7 +60,7 @@ def test_a_fork_waits_for_a_foreign_thread_in_llvm():
         thread.start()
         is_inside.wait()
         worker = Worker("LLVM", lambda channel: channel.send(binding.get_process_triple()))
-        with worker, deadline_scope(Deadline(15)):
+        with worker, under_deadline(Deadline(15)):
             assert worker.receive() == binding.get_process_triple()
     finally:
         thread.join()

@@ -11,7 +11,7 @@ import time
 
 import pytest
 
-from conclave.base.deadline import Deadline, OutOfMemory, deadline_scope
+from conclave.base.deadline import Deadline, OutOfMemory, under_deadline
 from conclave.base.errors import ModelMistake, Position
 from conclave.base.waiting import Threads, start_in_thread
 from conclave.base.worker import Worker, WorkerFailed, WorkerKilled, wait_for_message
@@ -111,7 +111,7 @@ def test_a_fork_waits_for_a_thread_that_holds_a_lock(start):
     is_awaited = threading.Event()
     lock.acquire()
     start(lambda: (is_awaited.wait(), lock.release()))
-    with deadline_scope(Deadline(run_scheduler=is_awaited.set)):
+    with under_deadline(Deadline(run_scheduler=is_awaited.set)):
         worker = Worker("copy", lambda channel: channel.send(lock.locked()))
     is_awaited.set()
     assert worker.receive() is False

@@ -8,7 +8,7 @@ import pytest
 from conclave.base.errors import ModelMistake
 from conclave.checking.beyond.revision import start_first_walks
 from conclave.checking.run_engine import run_engine
-from conclave.deciding.asking.background import Background
+from conclave.deciding.asking.ahead import JobsAhead
 from conclave.deciding.asking.search import Check
 from conclave.deciding.lifted.walks import WalksBeyond, walks_key
 from conclave.semantics.requests.request import Request
@@ -51,9 +51,9 @@ def test_guessing_sizes_does_not_execute_the_call(tmp_path: Path, engine: str) -
 @pytest.mark.parametrize("place", ["guard", "claim"])
 def test_the_first_walks_do_not_execute_the_call(tmp_path: Path, place: str) -> None:
     request = request_with_call(tmp_path, place)
-    with Background.of(request) as background:
-        start_first_walks(Check(request, "auto", None, background))
+    with JobsAhead.of(request) as ahead:
+        start_first_walks(Check(request, "auto", None, ahead))
         key = walks_key(request.model, WalksBeyond(("no model error", "claim"), {}, is_brief=False))
-        background.answer(key)
-        assert background.has_answered(key)
+        ahead.answer(key)
+        assert ahead.has_answered(key)
     assert not (tmp_path / "written").exists()

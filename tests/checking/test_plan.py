@@ -16,7 +16,7 @@ from conclave.checking.further import more_early_timeouts
 from conclave.checking.run_engine import run_engine
 from conclave.command.main import main
 from conclave.deciding import budgets
-from conclave.deciding.asking.background import Background
+from conclave.deciding.asking.ahead import JobsAhead
 from conclave.deciding.asking.follow_up import as_sample, follow_up
 from conclave.deciding.asking.log import recording
 from conclave.deciding.asking.search import Check
@@ -90,12 +90,12 @@ def test_nothing_is_asked_or_compiled_twice(seed, monkeypatch):
 
 
 @pytest.mark.parametrize("seed", seeds(0, 3))
-def test_searches_in_the_background_change_no_verdict(seed):
+def test_searches_that_run_ahead_change_no_verdict(seed):
     model = timed_election(seed, TIMEOUTS[0])
     with recording() as log:
         ahead = run_engine(Request(model, threads=2, may_fork=True))
     plain = run_engine(Request(model, threads=2))
-    assert any(entry.is_in_background and entry.question == "more early timeouts" for entry in log)
+    assert any(entry.is_in_worker and entry.question == "more early timeouts" for entry in log)
     assert [(v.outcome, v.scope) for v in ahead.verdicts] == [(v.outcome, v.scope) for v in plain.verdicts]
 
 
@@ -143,7 +143,7 @@ def test_the_largest_budget_that_fits_is_covered_with_few_searches(states, fitti
             searched.append(budget)
         return withheld(first, Stop(Cause.INCONCLUSIVE, ""), lambda _: budget == UNLIMITED or budget > fitting)
 
-    check = Check(request, "explorer", ask, Background())
+    check = Check(request, "explorer", ask, JobsAhead())
     check.result = first
     list(more_early_timeouts.more_early_timeouts(check))
     assert searched == [UNLIMITED, *expected]

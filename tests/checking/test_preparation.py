@@ -12,9 +12,9 @@ from conclave.checking.agenda.table import RACES, RANDOM_RUNS
 from conclave.checking.dispatch import dispatch
 from conclave.checking.run_engine import run_engine
 from conclave.command.show_unknown import unknown_text
-from conclave.deciding.asking.supervisor import Supervisor
+from conclave.deciding.asking.runner import Runner
 from conclave.deciding.asking.unknown import all_unknown, describe_preparation, out_of_time
-from conclave.semantics.requests.forecast import Budget
+from conclave.semantics.requests.forecast import SearchHistory
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.weaker import WeakerAnswer
@@ -32,7 +32,7 @@ from tests.checking.scopes.small_models import Rounds
     ],
 )
 def test_an_unknown_blames_what_took_most_of_the_time(compiling, proving, outgrown, clause):
-    request = Request(Rounds(), budget=Budget(outgrown_seconds=outgrown)).with_question(is_single=True)
+    request = Request(Rounds(), history=SearchHistory(outgrown_seconds=outgrown)).with_question(is_single=True)
     with recording_activities() as activities:
         activities.update({COMPILATION: Lap(compiling), REDUCTIONS: Lap(proving)})
         assert describe_preparation(request.until(Deadline(1, time.perf_counter() - 1000))) == clause
@@ -50,10 +50,10 @@ def test_compilation_does_not_count_as_a_search_with_sizes_that_were_too_small(m
 
     # On this clock, only compilation takes time.
     monkeypatch.setattr(Deadline, "elapsed", property(lambda _: seconds_in(COMPILATION)))
-    budget = Budget()
+    history = SearchHistory()
     with recording_activities():
-        dispatch(Request(Growing(), budget=budget), "explorer")
-        assert budget.outgrown_seconds <= 0 < seconds_in(COMPILATION)
+        dispatch(Request(Growing(), history=history), "explorer")
+        assert history.outgrown_seconds <= 0 < seconds_in(COMPILATION)
 
 
 def test_an_unknown_tells_the_answer_for_fewer_nodes_beside_a_closer_one():
@@ -81,8 +81,8 @@ def test_an_attempt_with_the_same_steps_waits_for_their_compilation(monkeypatch)
         question.report_progress(Progress("", states=1))
         raise KeyboardInterrupt
 
-    monkeypatch.setattr(Supervisor, "launch", lambda _, task: launched.append(task._entry.question))
+    monkeypatch.setattr(Runner, "launch", lambda _, task: launched.append(task._entry.question))
     monkeypatch.setattr("conclave.checking.run_engine.dispatch", ask)
-    with only(RANDOM_RUNS, RACES), Supervisor(request, clock=lambda: 20.5).supervising(), suppress(KeyboardInterrupt):
+    with only(RANDOM_RUNS, RACES), Runner(request, clock=lambda: 20.5).in_charge(), suppress(KeyboardInterrupt):
         run_engine(request, "auto")
     assert launched == [RANDOM_RUNS.name, RACES.name]

@@ -4,7 +4,7 @@ from dataclasses import replace
 
 from conclave import Election, Range, Var, check, rule, within
 from conclave.checking.further.second_opinion import second_opinion
-from conclave.deciding.asking.background import Background
+from conclave.deciding.asking.ahead import JobsAhead
 from conclave.deciding.asking.search import Check
 from conclave.deciding.decision import decide
 from conclave.semantics.requests.request import Request
@@ -23,7 +23,7 @@ class Renews(Election):
 
 
 def with_second_opinion(request, result, ask):
-    shared = Check(request, "bdd", ask, Background())
+    shared = Check(request, "bdd", ask, JobsAhead())
     shared.result = result
     return decide(result, second_opinion(shared))
 

@@ -22,8 +22,8 @@ from conclave.checking.scopes.report import Answer, Report
 from conclave.deciding import budgets
 from conclave.deciding.asking import cluster
 from conclave.deciding.asking.ledger import Ledger
+from conclave.deciding.asking.runner import Runner
 from conclave.deciding.asking.sent_request import SentRequest
-from conclave.deciding.asking.supervisor import Supervisor
 from conclave.deciding.asking.unknown import all_unknown
 from conclave.deciding.evidence import THE_MODEL, Tried
 from conclave.loading.find_model import files_read, find_model
@@ -105,7 +105,7 @@ def test_only_ticks_are_divided_when_the_memory_ends(request_for, wait, outcome)
             run_engine(request) if question.options else all_unknown(question, "explorer", Stop(Cause.MEMORY, "full"))
         )
 
-    result = timed_cluster.check_with_cluster(request.with_options(LOCAL), check, Supervisor(request))
+    result = timed_cluster.check_with_cluster(request.with_options(LOCAL), check, Runner(request))
     assert result.verdict("ordered").outcome is outcome
 
 
@@ -143,7 +143,7 @@ def check_beside(request, monkeypatch, is_over):
     """Check with a main search that decides nothing, and runs out of time once ``is_over`` says so."""
 
     def search(question, engine):
-        while not is_over(Supervisor.of(question)):
+        while not is_over(Runner.of(question)):
             work(question, 0.001)
             time.sleep(0.01)
         return all_unknown(question, engine, Stop(Cause.TIME, "endless"))
@@ -166,10 +166,10 @@ def test_this_machine_takes_over_from_a_lost_one(request_for, monkeypatch):
     monkeypatch.setattr(cluster, "RayStreams", lambda *_: streams)
     is_running = []
 
-    def is_over(supervisor):
-        is_running.append(any(task.started for task in supervisor._tasks))
+    def is_over(runner):
+        is_running.append(any(task.started for task in runner._tasks))
         streams.is_running_elsewhere.return_value = len(is_running) < 3
-        return any(task.messages for task in supervisor._tasks)
+        return any(task.messages for task in runner._tasks)
 
     with only(guess(lambda *_: [Report(answers=[Answer(THE_MODEL, violation)])])):
         result = check_beside(request, monkeypatch, is_over)
@@ -190,14 +190,14 @@ def test_a_wrong_address_is_refused_at_once():
 @pytest.mark.full
 @pytest.mark.usefixtures("own_home")
 def test_a_run_on_ray_refutes_and_no_process_remains(request_for, monkeypatch):
-    monkeypatch.setattr(Supervisor, "launch", lambda *_: None)
+    monkeypatch.setattr(Runner, "launch", lambda *_: None)
     started = set()
 
-    def is_over(supervisor):
-        tasks = supervisor.cluster
+    def is_over(runner):
+        tasks = runner.cluster
         if tasks.is_alive:
             started.update(with_descendants(tasks._streams._gateway.pid))
-        return any(task.messages for task in supervisor._tasks[1:2]) or not (tasks.is_unused or tasks.is_alive)
+        return any(task.messages for task in runner._tasks[1:2]) or not (tasks.is_unused or tasks.is_alive)
 
     result = check_beside(request_for("EAGER"), monkeypatch, is_over)
     assert "ordered" in result.violated, result.notes

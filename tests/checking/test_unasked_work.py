@@ -9,7 +9,7 @@ import pytest
 
 from conclave import Election, Map, rule
 from conclave.base import work
-from conclave.base.deadline import OutOfTime, check_deadlines, deadline_scope
+from conclave.base.deadline import OutOfTime, check_deadlines, under_deadline
 from conclave.base.work import DIAGRAM_NODE, SOLVER_STEP, Allowance, recording_backstops, spend, spending
 from conclave.base.worker_iterator import iterate_in_worker
 from conclave.checking.adapters.every_n.small_instances import small_violations
@@ -106,7 +106,7 @@ def test_a_hard_obligation_gets_only_the_steps_that_are_left():
     preamble = [f"(declare-const {name} (_ BitVec 24))" for name in "xy"]
     remainder = Obligation("division", ("(distinct x (bvadd (bvmul (bvudiv x y) y) (bvurem x y)))",))
     allowance = Allowance(SOLVER_STEP.seconds(100_000))
-    with spending(allowance) as deadline, deadline_scope(deadline):
+    with spending(allowance) as deadline, under_deadline(deadline):
         assert isinstance(discharge(preamble, [remainder], Limits(), threads=2).stopped, OutOfTime)
     assert 100_000 <= allowance.counts[SOLVER_STEP] < 200_000
 

@@ -107,7 +107,7 @@ _AVOIDED = [
 
 
 def _handlers() -> st.SearchStrategy[tuple[int, ...]]:
-    """Most messages leave the phase alone, which makes them eager."""
+    """Most messages leave the phase alone, which makes them confluent."""
     return st.tuples(*(st.sampled_from([k, k, k, k, 0, 1, 2]) for k in range(LEADS)), st.just(LEADS))
 
 

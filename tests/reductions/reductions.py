@@ -12,14 +12,14 @@ from random import Random
 import pytest
 
 from conclave.base.thresholds import LOW_THRESHOLDS
-from conclave.checking.adapters.explorer.zones.ahead import Ahead
+from conclave.checking.adapters.explorer.zones.ahead import PiecesAhead
 from conclave.checking.adapters.explorer.zones.check import ZoneCheck
 from conclave.checking.adapters.explorer.zones.eager import EagerFindings
 from conclave.checking.adapters.explorer.zones.findings import ZoneFindings
 from conclave.checking.adapters.explorer.zones.hulls import HullFindings
 from conclave.checking.run_engine import run_engine
 from conclave.checking.scopes.any_stall import any_stall
-from conclave.deciding.asking.background import Background
+from conclave.deciding.asking.ahead import JobsAhead
 from conclave.deciding.asking.search import FoldedSearch
 from conclave.deciding.evidence import ForAnyStall
 from conclave.deciding.questions import longest_stall, with_longer_stall
@@ -69,10 +69,10 @@ def _checks_of_zones(model, **fields) -> tuple[Run, list[ZoneCheck]]:
 
 def _to_its_end(hulls: HullFindings, check: ZoneCheck) -> bool:
     """Finish a search beside an exact one, and compare their verdicts. Return whether it has proved something."""
-    walks = Ahead("audit", partial(random_walk, hulls.search, check._model))
+    walks = PiecesAhead("audit", partial(random_walk, hulls.search, check._model))
     try:
         while not hulls.is_over and hulls.search.seconds < _MAX_WORK:
-            hulls.advance(walks, Background())
+            hulls.advance(walks, JobsAhead())
     except FullLink:
         assert check.exact.runs is None
     has_proof = any(verdict.is_proof for verdict in hulls.verdicts.values())

@@ -17,7 +17,7 @@ from conclave import (
 from conclave.base.thresholds import LOW_THRESHOLDS
 from conclave.checking.adapters.explorer.zones import stages
 from conclave.checking.adapters.explorer.zones.stages import StagedCheck
-from conclave.deciding.asking.background import Background
+from conclave.deciding.asking.ahead import JobsAhead
 from conclave.semantics.requests.request import Request
 from tests.witnesses.marks import marks
 from tests.witnesses.models import Broadcast
@@ -106,14 +106,14 @@ def test_a_short_timer_has_races_and_single_ticks() -> None:
 def test_a_timeout_during_a_stall_is_none() -> None:
     """The real runs beside hulls have stalls."""
     request = Request(Broadcast(n=2), properties=["timely"], threads=1, races=0)
-    assert "timely" in StagedCheck(request, Background()).run().violated
+    assert "timely" in StagedCheck(request, JobsAhead()).run().violated
 
 
 def test_an_unfinished_stage_shows_its_lassos(monkeypatch) -> None:
     monkeypatch.setenv(LOW_THRESHOLDS, "1")
     monkeypatch.setattr(stages, "_GROWTH", 1)
     request = Request(Counts(crashes=1, slow_links=0), properties=["termination"], threads=1, races=0)
-    first = next(StagedCheck(request, Background()).stages())
+    first = next(StagedCheck(request, JobsAhead()).stages())
     assert "termination" in first.violated and not first.is_complete
 
 
@@ -133,7 +133,7 @@ def test_a_loop_that_a_race_leaves_is_no_dead_end() -> None:
 
 def test_a_stage_leaves_such_a_loop_open() -> None:
     request = Request(Retries(n=3, slow_links=0), properties=["no dead end"], threads=1, races=0)
-    verdict = StagedCheck(request, Background()).run().verdict("no dead end")
+    verdict = StagedCheck(request, JobsAhead()).run().verdict("no dead end")
     assert "whether a loop can be left" in verdict.reason
 
 

@@ -12,7 +12,7 @@ from functools import partial
 from threading import Semaphore, Thread
 from typing import Any
 
-from conclave.base.deadline import POLL_SECONDS, Deadline, check_deadlines, deadline_scope, on_each_poll
+from conclave.base.deadline import POLL_SECONDS, Deadline, check_deadlines, on_each_poll, under_deadline
 from conclave.base.worker import problem_of
 
 Send = Callable[[object], None]
@@ -80,7 +80,7 @@ class Coroutine:
     def _serve(self, name: str, work: Callable[[Send], object]) -> None:
         _end_turn.set(self._await_turn)
         # Without an active deadline, ``check_deadlines`` would poll nothing.
-        with deadline_scope(Deadline()), on_each_poll(self._unwind_if_stopped):
+        with under_deadline(Deadline()), on_each_poll(self._unwind_if_stopped):
             self._problem = problem_of(name, partial(work, self._send))
         self._has_returned = True
         self._turn_ends.release()

@@ -204,7 +204,7 @@ def check_interrupt() -> None:
 
 
 @contextmanager
-def deadline_scope(deadline: Deadline) -> Iterator[None]:
+def under_deadline(deadline: Deadline) -> Iterator[None]:
     """Activate ``deadline`` for the block, without changing how Ctrl-C is handled."""
     outer = _deadlines.get()
     try:
@@ -233,7 +233,7 @@ def interruptible(deadline: Deadline) -> Iterator[None]:
     Raises ``Interrupted`` on exit if an interrupt was recorded but never polled.
     """
     deadline.is_interrupted |= any(active.is_interrupted for active in _deadlines.get())
-    with deadline_scope(deadline), _recording_interrupts():
+    with under_deadline(deadline), _recording_interrupts():
         yield
     if deadline.is_interrupted and not deadline.is_reported:
         deadline.check_time()
@@ -420,7 +420,7 @@ def time_limit(deadline: Deadline) -> Iterator[None]:
 
         seconds = deadline.remaining + GRACE_SECONDS
         # Only the main thread receives signals.
-        alarm = _alarm_after(seconds) if is_main else deadline_scope(_Alarm(seconds))
+        alarm = _alarm_after(seconds) if is_main else under_deadline(_Alarm(seconds))
         with alarm:
             yield
     except KeyboardInterrupt:
@@ -468,8 +468,8 @@ def _hiding_lost_interrupts() -> Iterator[None]:
 
 
 _CONTEXT_MANAGER_CODE = {
-    type(deadline_scope(Deadline())).__enter__.__code__,
-    type(deadline_scope(Deadline())).__exit__.__code__,
+    type(under_deadline(Deadline())).__enter__.__code__,
+    type(under_deadline(Deadline())).__exit__.__code__,
 }
 
 

@@ -1,8 +1,9 @@
-"""Shares the cores among tasks of which nobody knows how long they take: engines, rows of faults, live runs.
+"""Shares the cores among contenders of which nobody knows how long they take: engines, rows of faults, live runs.
 
-Tasks take turns, and each of the first turns doubles the time that a task has had. The task whose turn ends first,
-measured in its share, comes first. A task that estimates its whole time counts with a fraction of that, which lengthens
-its turn. So no task starves, and one that needs t seconds has them before the others have had a fixed multiple of t.
+Contenders take turns, and each of the first turns doubles the time that a contender has had. The contender whose turn
+ends first, measured in its share, comes first. A contender that estimates its whole time counts with a fraction of
+that, which lengthens its turn. So no contender starves, and one that needs t seconds has them before the others have
+had a fixed multiple of t.
 """
 
 from __future__ import annotations
@@ -21,23 +22,23 @@ FIRST_TURN_SECONDS = 1.0
 TRUST = 24.0
 """An estimate counts as a turn that is this many times shorter. ``benchmarks.policy`` has the data for both values."""
 _LONGEST_TURN_SECONDS = 8.0
-"""After a longer turn, a task that is nearly done would wait for most of a minute."""
+"""After a longer turn, a contender that is nearly done would wait for most of a minute."""
 _MIN_PACE = 0.1
-"""A task that only waits must lose its turn, too."""
+"""A contender that only waits must lose its turn, too."""
 
 log = logging.getLogger("conclave.scheduler")
 """Says what ran when, at the level DEBUG. ``--verbose`` prints it."""
 
 
 @dataclass(eq=False)
-class Task:
+class Contender:
     """Work that competes for the cores.
 
-    share: its time relative to that of other tasks.
+    share: its time relative to that of other contenders.
     cores: how many cores it keeps busy.
     expected_seconds: its own estimate of its whole time.
-    worker: its process, which the scheduler pauses and resumes. Without one, the task obeys ``is_running`` itself.
-    clock: tells the processor time of a task without a worker, if that is known.
+    worker: its process, which the scheduler pauses and resumes. Without one, the contender obeys ``is_running`` itself.
+    clock: tells the processor time of a contender without a worker, if that is known.
     seconds: its processor time, so that a busy machine changes the turns little.
     wall_seconds: how long its turns have lasted.
     """
@@ -84,12 +85,13 @@ class Scheduler:
         self._clock = clock
         self._started = clock()
         self._counted_until = self._started
-        self._running: list[Task] = []
+        self._running: list[Contender] = []
 
-    def give_turns[T: Task](self, ready: Iterable[T]) -> list[T]:
-        """Let the first of the tasks work, and return them. Of equal ranks, the earlier task comes first.
+    def give_turns[T: Contender](self, ready: Iterable[T]) -> list[T]:
+        """Let the first of the contenders work, and return them. Of equal ranks, the earlier contender comes first.
 
-        A task that is not ``ready`` is paused. A worker that is attached to a running task begins with the next call.
+        A contender that is not ``ready`` is paused. A worker that is attached to a running contender begins with the
+        next call.
         """
         now = self._clock()
         for running in self._running:
@@ -98,14 +100,14 @@ class Scheduler:
 
         chosen: list[T] = []
         free_cores = self._cores
-        for task in sorted(ready, key=lambda task: task.rank):
+        for contender in sorted(ready, key=lambda contender: contender.rank):
             if free_cores > 0:
-                chosen.append(task)
-                free_cores -= task.cores
+                chosen.append(contender)
+                free_cores -= contender.cores
 
         if chosen and set(chosen) != set(self._running):
-            self.note(f"running: {', '.join(task.name for task in chosen)}")
-        for affected in set[Task]([*self._running, *chosen]):
+            self.note(f"running: {', '.join(contender.name for contender in chosen)}")
+        for affected in set[Contender]([*self._running, *chosen]):
             affected.is_running = affected in chosen
             if affected.worker is not None:
                 affected.worker.set_paused(not affected.is_running)

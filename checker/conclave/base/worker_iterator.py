@@ -4,7 +4,7 @@ from collections.abc import Generator, Iterator
 from itertools import islice
 
 from conclave.base.channel import Channel
-from conclave.base.deadline import Deadline, OutOfTime, deadline_scope
+from conclave.base.deadline import Deadline, OutOfTime, under_deadline
 from conclave.base.waiting import iterate_in_thread
 from conclave.base.work import WorkerMeter, spend_all
 from conclave.base.worker import Worker
@@ -17,7 +17,7 @@ def iterate_in_worker[T](name: str, items: Iterator[T], *expected: type[Exceptio
 
     def fetch() -> list[T] | Exception:
         try:
-            with deadline_scope(Deadline(is_needless=meter.is_spent)):
+            with under_deadline(Deadline(is_needless=meter.is_spent)):
                 return [*islice(items, 1)]  # an empty list stands for the end
         except kinds as problem:
             kind = next(kind for kind in kinds if isinstance(problem, kind))  # a library's own may not pickle

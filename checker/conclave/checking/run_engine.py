@@ -7,7 +7,7 @@ For example, ``run_engine(Request(Bully(n=3, crashes=1)), "auto").verdict("uniqu
 the way there each add one thing:
 
     run_engine               rejects options that the engine lacks, and opens a checkpoint
-    _check_under_supervisor  keeps the violations, even after Ctrl-C or the deadline
+    _check_with_runner  keeps the violations, even after Ctrl-C or the deadline
     _check_all_clocks        checks several copies of the model if its clocks drift
     _check_in_steps          takes the first runs, and follows ``plan.py`` in turns with the attempts
 """
@@ -30,8 +30,8 @@ from conclave.deciding.asking.backstops import with_notes_on
 from conclave.deciding.asking.follow_up import Ask
 from conclave.deciding.asking.ledger import Ledger
 from conclave.deciding.asking.log import note_marks
+from conclave.deciding.asking.runner import Runner
 from conclave.deciding.asking.search import FoldedSearch
-from conclave.deciding.asking.supervisor import Supervisor
 from conclave.deciding.asking.unknown import with_true_ending
 from conclave.deciding.decision import decide
 from conclave.deciding.evidence import only_runs
@@ -70,26 +70,26 @@ def run_engine(request: Request, name: str = EXPLORER) -> Run:
     if request.options.get("checkpoint"):
         from conclave.checking.zone_checkpoint import check_with_checkpoint
 
-        return check_with_checkpoint(request, name, _check_under_supervisor)
+        return check_with_checkpoint(request, name, _check_with_runner)
     if certificate := request.options.get("certificate"):
         from conclave.checking.verdicts.certificates import without_unwritten_certificate
 
         with deferring_failures():
-            return without_unwritten_certificate(_check_under_supervisor(request, name), Path(certificate))
-    return _check_under_supervisor(request, name)
+            return without_unwritten_certificate(_check_with_runner(request, name), Path(certificate))
+    return _check_with_runner(request, name)
 
 
 @on_large_stack
-def _check_under_supervisor(request: Request, name: str) -> Run:
+def _check_with_runner(request: Request, name: str) -> Run:
     """Find the verdicts, and keep the findings however that ends."""
     ledger = Ledger(request)
-    with Supervisor.of(request).supervising() as supervisor:
+    with Runner.of(request).in_charge() as runner:
         try:
             with recording_backstops() as overdue, recording_activities():
                 if request.options.get("cluster"):
-                    result = _check_on_cluster(ledger.request, name, supervisor)
+                    result = _check_on_cluster(ledger.request, name, runner)
                 else:
-                    result = _check_all_clocks(ledger.request, name, supervisor)
+                    result = _check_all_clocks(ledger.request, name, runner)
             result = with_notes_on(overdue, result)
             result = _add_warnings(result, ledger.request)
             return ledger.added_to(result)
@@ -97,19 +97,19 @@ def _check_under_supervisor(request: Request, name: str) -> Run:
             return ledger.after(ending, name)
 
 
-def _check_on_cluster(request: Request, name: str, supervisor: Supervisor) -> Run:
+def _check_on_cluster(request: Request, name: str, runner: Runner) -> Run:
     from conclave.checking.timed_cluster import check_with_cluster
 
-    return check_with_cluster(request, partial(_check_all_clocks, name=name, supervisor=supervisor), supervisor)
+    return check_with_cluster(request, partial(_check_all_clocks, name=name, runner=runner), runner)
 
 
-def _check_all_clocks(request: Request, name: str, supervisor: Supervisor) -> Run:
+def _check_all_clocks(request: Request, name: str, runner: Runner) -> Run:
     """Check the model itself, or let ``drift/`` check copies of it if its clocks drift."""
     _require_zones_for_instants(request, name)
-    check_copy = partial(_check_in_steps, supervisor=supervisor)
+    check_copy = partial(_check_in_steps, runner=runner)
     match time_method(request, name).drift:
         case Drift.AS_MODELED | Drift.STEPS:
-            return _check_in_steps(request, name, supervisor)
+            return _check_in_steps(request, name, runner)
         case Drift.RATE:
             from conclave.checking.drift.rate import check_with_rate
 
@@ -120,7 +120,7 @@ def _check_all_clocks(request: Request, name: str, supervisor: Supervisor) -> Ru
             return check_with_budget(request, name, check_copy)
 
 
-def _check_in_steps(request: Request, name: str, supervisor: Supervisor) -> Run:
+def _check_in_steps(request: Request, name: str, runner: Runner) -> Run:
     """Check a model with the clocks that it has."""
     if not request.question.is_single:  # a suite or a table gets exactly its question
         return _explain_unknowns(follow_plan(request, name, dispatch, run_engine), request, name)
@@ -130,8 +130,8 @@ def _check_in_steps(request: Request, name: str, supervisor: Supervisor) -> Run:
     request = request.with_tactics(sampled_sizes=first_runs.sizes)
 
     # Prepare.
-    request = request.with_resources(memory=supervisor.search_memory)
-    agenda = Agenda(request, name, partial(_check_scope, name), dispatch, supervisor)
+    request = request.with_resources(memory=runner.search_memory)
+    agenda = Agenda(request, name, partial(_check_scope, name), dispatch, runner)
 
     # Search.
     result = agenda.check(first_runs.violations)

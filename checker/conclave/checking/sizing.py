@@ -546,7 +546,7 @@ class _SizeSearch:
         started = _search_seconds(request)
         result = self._search_with_restarts(request, may_restart and self._engine == EXPLORER)
         if self._first_overflow(result) is not None:
-            request.tactics.budget.outgrown_seconds += _search_seconds(request) - started
+            request.tactics.history.outgrown_seconds += _search_seconds(request) - started
         self._violated |= result.refuted | {v.property: v for v in result.verdicts if v.has_witness}
         for verdict in result.verdicts:
             report_finding(request, verdict)

@@ -10,7 +10,7 @@ from dataclasses import replace
 from conclave.base.errors import UsageError
 from conclave.base.ray_cluster import require_cluster
 from conclave.deciding.asking.cluster import ClusterWorkers
-from conclave.deciding.asking.supervisor import Supervisor
+from conclave.deciding.asking.runner import Runner
 from conclave.deciding.asking.unknown import ran_out_of_memory
 from conclave.deciding.decision import decide
 from conclave.deciding.time_method import time_method
@@ -19,7 +19,7 @@ from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome, Run
 
 
-def check_with_cluster(request: Request, check: Callable[[Request], Run], supervisor: Supervisor) -> Run:
+def check_with_cluster(request: Request, check: Callable[[Request], Run], runner: Runner) -> Run:
     """Answer a request that has ``--cluster``. ``check`` divides the states if it gets that option."""
     options = dict(request.options)
     address = str(options.pop("cluster"))
@@ -29,7 +29,7 @@ def check_with_cluster(request: Request, check: Callable[[Request], Run], superv
 
     require_cluster(address)
     cluster = ClusterWorkers(address)
-    with supervisor.using(cluster):
+    with runner.using(cluster):
         result = check(local)
     if _has_searched_zones(local, result):
         return decide(result, [f"one search of zones stays on one machine; {cluster.describe()}"])

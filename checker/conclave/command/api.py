@@ -113,7 +113,7 @@ def check(
     from conclave.command.plain_results import with_plain_strings
     from conclave.command.reports import notebook  # noqa: F401  # registers the notebook display
     from conclave.deciding.asking.extras import with_extra
-    from conclave.deciding.asking.supervisor import Supervisor
+    from conclave.deciding.asking.runner import Runner
     from conclave.diagnosing.hints.idle_parameters import with_idle_parameters
     from conclave.explaining.deposals import with_deposals
     from conclave.explaining.shrinking.simplification import simplify_traces
@@ -150,8 +150,8 @@ def check(
         validate_count(request, engine, count)
 
     single = request.with_question(is_single=True)
-    supervisor = Supervisor(single)
-    with supervisor.supervising():
+    runner = Runner(single)
+    with runner.in_charge():
         result = run_engine(single, engine)
     result = with_extra("the hints on parameters", with_idle_parameters, request, result)
     result = with_extra("the hints on deposed leaders", partial(with_deposals, request), request, result)
@@ -169,7 +169,7 @@ def check(
     if not result.has_only_proofs:
         from conclave.explaining.advice.advise import with_advice
 
-        with supervisor.supervising():
+        with runner.in_charge():
             result = with_extra("the advice", partial(with_advice, request), request, result)
     return with_plain_strings(result, Run, Verdict, *DETAILS, Counterexamples, Counterexample)
 

@@ -3,7 +3,7 @@
 import argparse
 from pathlib import Path
 
-from conclave.base.deadline import Deadline, OutOfTime, deadline_scope, time_limit
+from conclave.base.deadline import Deadline, OutOfTime, time_limit, under_deadline
 from conclave.base.numerals import plural
 from conclave.base.outputs import FileKind
 from conclave.command.common import EXIT_OK, Subcommands, add_configuration, parse_seconds
@@ -69,7 +69,7 @@ def run(args: argparse.Namespace) -> int:
     try:
         with showing_activity(title, lambda: plural(len(found), "state"), is_prompt=True), time_limit(deadline):
             require_compilable(without_fine_ticks(bound), compile_model)
-            with within_memory(memory), deadline_scope(deadline):
+            with within_memory(memory), under_deadline(deadline):
                 graph = reachable_graph(Rebinder.of(bound).for_single_runs(fit_sizes), title, args.most, found)
     except OutOfTime as problem:
         remedy = "choose smaller parameters, or give more --seconds"

@@ -199,7 +199,7 @@ def run(args: argparse.Namespace) -> int:
 def _check_and_print(args: argparse.Namespace, limits: ExpressionLimits, on_result: Callable[[Run], None]) -> int:
     """Load the model, check it, complete the result, and write it out. Return the exit status."""
     from conclave.command.progress import load_kernels, progress_display
-    from conclave.deciding.asking.supervisor import Supervisor
+    from conclave.deciding.asking.runner import Runner
     from conclave.language.parameter_text import instantiate, parse_parameters
     from conclave.loading.find_model import find_model, violated_by_mistake
     from conclave.semantics.requests.memory_limit import default_memory, parse_memory
@@ -267,14 +267,14 @@ def _check_and_print(args: argparse.Namespace, limits: ExpressionLimits, on_resu
             from conclave.explaining.several.listing import validate_count
 
             validate_count(request, args.engine or AUTO, args.counterexamples)
-        supervisor = Supervisor(request)
-        with supervisor.supervising():
+        runner = Runner(request)
+        with runner.in_charge():
             result = run_engine(request, args.engine or AUTO)
         if request.properties and not args.property and result.has_only_proofs:
             # The known mistake does not show, so this is a model like any other.
             request = request.for_properties(())
-            supervisor = Supervisor(request)
-            with supervisor.supervising():
+            runner = Runner(request)
+            with runner.in_charge():
                 result = run_engine(request, args.engine or AUTO)
 
     with display.showing_marks(result):
@@ -285,7 +285,7 @@ def _check_and_print(args: argparse.Namespace, limits: ExpressionLimits, on_resu
     limits.is_interrupted |= result.interrupted
     PreviousCheck(args.last).report_changes({result.title: summarize(result)})
     try:
-        with supervisor.supervising():
+        with runner.in_charge():
             printed = display.standing(result)
             first = _first_shown_verdict(result, printed)
             answer = partial(answer_questions, questions, first, result.verdicts) if questions else None

@@ -12,12 +12,12 @@ _BACKGROUND = "*"
 
 
 def plan_table(entries: Sequence[PlanEntry], activities: Mapping[str, float], total: float) -> str:
-    searches = sum(entry.seconds for entry in entries if not entry.is_in_background)
+    searches = sum(entry.seconds for entry in entries if not entry.is_in_worker)
     times = {**activities, "the rest": max(0.0, total - searches - sum(activities.values())), "in all": total}
     rows = [_HEADINGS, *(_row(entry, entries[0]) for entry in entries)]
     rows += ((name, "", "", f"{seconds:.1f} s", "", "", "") for name, seconds in times.items())
     lines = _align(rows, _ALIGNMENTS)
-    if any(entry.is_in_background for entry in entries):
+    if any(entry.is_in_worker for entry in entries):
         lines.append(f"{_BACKGROUND} in the background, beside other rows")
     return "\n".join(lines)
 
@@ -41,7 +41,7 @@ def _align(rows: Sequence[Sequence[str]], alignments: str) -> list[str]:
 
 def _row(entry: PlanEntry, first: PlanEntry) -> tuple[str, ...]:
     states = "" if entry.states is None else plural(entry.states, entry.unit)
-    mark = _BACKGROUND if entry.is_in_background else ""
+    mark = _BACKGROUND if entry.is_in_worker else ""
     answer = entry.answer or "no answer"
     return entry.question, entry.engine, states, f"{entry.seconds:.1f} s", mark, answer, _variant(entry, first)
 

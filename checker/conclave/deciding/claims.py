@@ -50,7 +50,8 @@ def _of_state_property(model: Model, prop: Property, verdict: Verdict) -> Carrie
 def _of_formula(model: Model, prop: TemporalProperty, formula: Formula, verdict: Verdict) -> Carries:
     claims = Carries.NOTHING if verdict.engine == EVERY_N else Carries.NON_VACUITY
     if verdict.is_proof and verdict.extent.unit == "zone":
-        # Zones assume only that each run follows a path of their graph; see ``checking/adapters/explorer/zones/hulls.py``.
+        # Zones assume only that each run follows a path of their graph. See
+        # ``checking/adapters/explorer/zones/hulls.py``.
         return claims
     if is_ctl(formula):
         claims |= Carries.CTL

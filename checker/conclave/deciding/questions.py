@@ -95,7 +95,7 @@ def asks_about_competition(request: Request) -> bool:
     return request.question.tries_competition and bool(competing_timing(request.model))
 
 
-def is_settled_by_graph(request: Request, result: Run) -> bool:
+def is_decided_by_graph(request: Request, result: Run) -> bool:
     """Return whether the state graph of the first question determines these verdicts."""
     has_horizon = any(verdict.horizon or verdict.beyond for verdict in result.verdicts)
     has_more_runs = not request.policy.is_bounded and (has_horizon or further_questions(request.model))

@@ -43,7 +43,10 @@ ENGINES_WITH_DELAYS = (BOUNDED, INDUCTION, REACHABILITY)
 """The solver engines that take the automaton of zones, for state properties."""
 
 CHECKPOINT_OPTIONS = ("checkpoint", "checkpoint_every")
-"""``checking/zone_checkpoint.py`` takes these from a request for zones. They stay only if the checkpoint has single states."""
+"""``checking/zone_checkpoint.py`` takes these from a request for zones.
+
+They stay only if the checkpoint has single states.
+"""
 
 _MAX_LISTED_STARTS = 10_000
 """The formula with a delay step lists the initial states."""

@@ -13,14 +13,14 @@ from dataclasses import replace
 from itertools import islice
 from random import Random
 
-from conclave.base.deadline import Deadline, GaveUp, check_deadlines, deadline_scope, time_limit
+from conclave.base.deadline import Deadline, GaveUp, check_deadlines, time_limit, under_deadline
 from conclave.base.errors import ModelFault
 from conclave.base.work import Allowance, spending
 from conclave.checking.sizing import fit_sizes
 from conclave.deciding import budgets
 from conclave.explaining.discarded_identities import discarded_identity
 from conclave.explaining.lookahead import nearest_goal
-from conclave.explaining.why.continuation import eager_schedule
+from conclave.explaining.why.continuation import earliest_schedule
 from conclave.explaining.why.rerun import RunExtension, RunPoint
 from conclave.language.election import Election, has_leaders, identities_of
 from conclave.language.model import Model, State
@@ -60,7 +60,7 @@ def find_example(model: Model, result: Run | None = None, deadline: Deadline | N
 
     found = None
     deadline = deadline or Deadline()
-    with suppress(GaveUp), time_limit(deadline), deadline_scope(deadline):
+    with suppress(GaveUp), time_limit(deadline), under_deadline(deadline):
         found = None if result is None else _worst_failover(result) or _worst_live_run(result)
         if found is None and Rebinder.of(model).has_single_runs:
             model = Rebinder.of(model).for_single_runs(fit_sizes)
@@ -208,7 +208,7 @@ class _Walk:
         return _example(self._extended(start, steps), f"what follows the fault {steps[0]}")
 
     def _first_steps(self, state: State) -> list[Step]:
-        steps = [step for step, _ in islice(self._eager_run(state), _FIRST_STEPS)]
+        steps = [step for step, _ in islice(self._earliest_run(state), _FIRST_STEPS)]
         return steps or [step for step, _ in islice(self._random_run(state), _FIRST_STEPS)]
 
     def leaders(self, state: State) -> list[int]:
@@ -254,8 +254,8 @@ class _Walk:
             if nearest.steps is not None or nearest.is_exhaustive:
                 return nearest.steps
 
-        # The eager schedule always makes the same choice, and so repeats a tie forever.
-        for run in (self._eager_run(start), self._random_run(start)):
+        # The earliest schedule always makes the same choice, and so repeats a tie forever.
+        for run in (self._earliest_run(start), self._random_run(start)):
             steps = []
             allowance = Allowance(budgets.EXAMPLE_WORK, "the search for an example")
             with spending(allowance):
@@ -278,9 +278,9 @@ class _Walk:
             if outcome is not None and outcome.state is not None:
                 yield outcome.step, outcome.state
 
-    def _eager_run(self, start: State) -> Iterator[tuple[Step, State]]:
+    def _earliest_run(self, start: State) -> Iterator[tuple[Step, State]]:
         run = RunExtension(self._interpreter, [RunPoint(start)], lambda state: state)
-        take_round = eager_schedule(self._model)
+        take_round = earliest_schedule(self._model)
         seen = set()
         with suppress(ReplayError):  # the run does not end
             while run.state not in seen:

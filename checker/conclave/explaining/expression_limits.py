@@ -13,7 +13,7 @@ from contextvars import ContextVar
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
-from conclave.base.deadline import ENDINGS, Cause, Deadline, OutOfTime, deadline_scope, without_deadlines
+from conclave.base.deadline import ENDINGS, Cause, Deadline, OutOfTime, under_deadline, without_deadlines
 from conclave.base.errors import ModelMistake
 from conclave.base.interrupts import raise_interrupt
 
@@ -122,7 +122,7 @@ def _collect[T](compute: Callable[[], Iterable[T]], items: list[T], seconds: flo
                 channel.send(item)
 
     deadline = Deadline(is_needless=is_late)
-    with without_deadlines(), deadline_scope(deadline):
+    with without_deadlines(), under_deadline(deadline):
         try:
             worker = Worker("an expression", serve, memory=expression_limits().memory)
         except OSError:  # no process can be started

@@ -10,7 +10,7 @@ from conclave.checking.agenda.agenda import Agenda
 from conclave.checking.agenda.table import RANDOM_RUNS
 from conclave.checking.run_engine import run_engine
 from conclave.deciding import budgets
-from conclave.deciding.asking.supervisor import Supervisor
+from conclave.deciding.asking.runner import Runner
 from conclave.deciding.asking.unknown import all_unknown
 from conclave.explaining.advice.advise import advise
 from conclave.refuting.timed.timed_runs import TimedRuns
@@ -46,10 +46,10 @@ def check(monkeypatch, refuted):
             return all_unknown(question, name, Stop(Cause.INCONCLUSIVE, "endless"))
 
         request = Request(FOLDS(), threads=1, is_single=True, is_interactive=is_interactive, **fields)
-        supervisor = Supervisor(request, lambda: 0)
-        agenda = Agenda(request, engine, lambda scope, ask, _: ask(scope, engine), search, supervisor)
+        runner = Runner(request, lambda: 0)
+        agenda = Agenda(request, engine, lambda scope, ask, _: ask(scope, engine), search, runner)
         # It begins at the milestone after its start, and its report counts at the next.
-        with only(RANDOM_RUNS._replace(start=(found_at or inf) - 2)), supervisor.supervising():
+        with only(RANDOM_RUNS._replace(start=(found_at or inf) - 2)), runner.in_charge():
             return agenda.check(), now
 
     return check
@@ -82,7 +82,7 @@ def test_a_run_that_refutes_all_that_was_asked_ends_the_check(check):
 
 
 def test_a_short_check_starts_no_attempt(monkeypatch):
-    monkeypatch.delattr(Supervisor, "task")
+    monkeypatch.delattr(Runner, "task")
     assert run_engine(Request(FOLDS(crashes=1), is_single=True, widening_seconds=0), "auto").violated
 
 

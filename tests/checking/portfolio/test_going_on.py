@@ -148,7 +148,7 @@ def test_no_engine_is_suggested_that_refuses_the_model():
     for entrant in policy.entrants:
         entrant.seconds = 1
         entrant.is_promising = entrant.name == "every-n"
-    policy.tasks()
+    policy.contenders()
 
     (note,) = with_next_step(all_unknown(request, "explorer", Stop(Cause.TIME, "out of time")), policy).notes
     engine = note.partition("--engine ")[2].split()[0]

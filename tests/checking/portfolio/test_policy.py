@@ -26,10 +26,10 @@ def test_a_hopeless_search_is_not_starved_once_only_model_errors_are_open():
     policy = PortfolioPolicy(request.selection.names, entrants_for(request))
     policy.explorer.seconds = HEAD_START_SECONDS
     policy.take_forecast(1e6)
-    assert max(task.share for task in policy.tasks()) > policy.explorer.share
+    assert max(contender.share for contender in policy.contenders()) > policy.explorer.share
 
     policy.undecided = {"no model error"}
-    assert max(task.share for task in policy.tasks()) == policy.explorer.share
+    assert max(contender.share for contender in policy.contenders()) == policy.explorer.share
 
 
 def test_beside_a_hopeless_search_the_provers_get_most_of_a_minute():
@@ -38,9 +38,9 @@ def test_beside_a_hopeless_search_the_provers_get_most_of_a_minute():
     policy.take_forecast(61)
     scheduler = Scheduler(2, count(0, 0.1).__next__)
     for _ in range(600):
-        scheduler.give_turns(policy.tasks())
+        scheduler.give_turns(policy.contenders())
 
-    seconds = {task.name: task.seconds for task in policy.tasks()}
+    seconds = {contender.name: contender.seconds for contender in policy.contenders()}
     assert min(seconds["bdd"], seconds["por"]) >= 30
     assert seconds["explorer"] + seconds["simulate"] + seconds["bmc"] <= 16
 
@@ -54,8 +54,8 @@ def seconds_by_engine(properties, forecast, seconds, concurrency=0.0, has_durati
     scheduler = Scheduler(2, count(0, 0.1).__next__)
     for _ in range(round(10 * seconds)):
         policy.take_forecast(forecast, policy.explorer.seconds, concurrency)
-        scheduler.give_turns(policy.tasks())
-    return {task.name: task.seconds for task in (policy.explorer, *policy.entrants) if task.seconds}
+        scheduler.give_turns(policy.contenders())
+    return {contender.name: contender.seconds for contender in (policy.explorer, *policy.entrants) if contender.seconds}
 
 
 @pytest.mark.parametrize("forecast", [1, 2.5, 4, 5.5])

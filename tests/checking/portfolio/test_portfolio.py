@@ -97,7 +97,7 @@ def test_no_graph_is_built_for_properties_that_others_have_refuted(monkeypatch) 
     only(monkeypatch, "simulate")
     monkeypatch.setattr(
         PortfolioPolicy,
-        "tasks",
+        "contenders",
         lambda policy: policy.useful if "termination" in policy.undecided else [policy.explorer],
     )
     run = auto.Portfolio(Request(Randomized(n=3), "randomized", ["uniqueness", "termination"], 2 << 30)).check(search)
@@ -106,7 +106,7 @@ def test_no_graph_is_built_for_properties_that_others_have_refuted(monkeypatch) 
 
 def test_the_others_go_on_if_the_explorer_runs_out_of_memory(monkeypatch) -> None:
     only(monkeypatch, "bdd")
-    monkeypatch.setattr(PortfolioPolicy, "tasks", lambda policy: [policy.explorer, *policy.useful])
+    monkeypatch.setattr(PortfolioPolicy, "contenders", lambda policy: [policy.explorer, *policy.useful])
     full = Stop(Cause.MEMORY, "out of memory")
     run = auto.Portfolio(request(["in range"])).check(lambda asked: all_unknown(asked, "explorer", full))
     assert run.holds and run.verdict("in range").engine == "bdd"

@@ -28,7 +28,7 @@ def test_a_search_with_a_violation_stops_at_a_milestone(check):
     growing = Progress("", 10**7, 10**8, frontier=9 * 10**6, limit=1 << 40, violated=("uniqueness",))
 
     def stop_after(work, **changes):
-        request.tactics.budget.proofs.note_search(work)
+        request.tactics.history.proofs.note_search(work)
         progress = replace(growing, **changes)
         stopping.note_progress(progress)
         return stopping.reason_to_stop(progress)

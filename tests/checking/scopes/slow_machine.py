@@ -6,7 +6,7 @@ from conclave.base.deadline import Cause, interruptible
 from conclave.checking.agenda.table import ATTEMPTS, RACES, RANDOM_RUNS
 from conclave.checking.dispatch import dispatch
 from conclave.checking.run_engine import run_engine
-from conclave.deciding.asking.supervisor import Supervisor
+from conclave.deciding.asking.runner import Runner
 from conclave.deciding.asking.unknown import SMALLER, all_unknown
 from conclave.deciding.questions import longest_stall
 from conclave.semantics.requests.request import Request
@@ -44,6 +44,6 @@ def checked(
     with (
         only(*(one for one in ATTEMPTS if has_runs or one not in (RANDOM_RUNS, RACES))),
         patch("conclave.checking.run_engine.dispatch", ask),
-        Supervisor(request, gauge=gauge).supervising(),
+        Runner(request, gauge=gauge).in_charge(),
     ):
         return run_engine(request, "explorer"), lines

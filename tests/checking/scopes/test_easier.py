@@ -10,7 +10,7 @@ import pytest
 from conclave.base.deadline import Deadline
 from conclave.checking.run_engine import run_engine
 from conclave.command.show_verdicts import verdicts_text
-from conclave.deciding.asking.supervisor import Supervisor
+from conclave.deciding.asking.runner import Runner
 from conclave.deciding.asking.unknown import NO_STALLS, SMALLER
 from conclave.semantics.requests.request import Request
 from conclave.semantics.requests.widening import WIDENING_SECONDS
@@ -122,7 +122,7 @@ def test_a_violation_survives_an_end_in_any_phase(ending: str, resolution: int) 
 
         model = FOLDS(crashes=1, latency=50 if resolution else 7, resolution=resolution)
         request = Request(model, deadline=deadline, is_single=True, on_verdict=found.append, widening_seconds=0.2)
-        with patch.object(Deadline, "check_time", check_time), Supervisor(request, clock=lambda: 0).supervising():
+        with patch.object(Deadline, "check_time", check_time), Runner(request, clock=lambda: 0).in_charge():
             assert run_engine(request, "auto").verdict("uniqueness").outcome is Outcome.VIOLATED
         return next(polls)
 

@@ -13,7 +13,7 @@ from conclave.deciding.questions import longest_stall, with_longer_stall
 from conclave.language.data.sizes import resized, size_overrides
 from conclave.language.data.variant import variant_of
 from conclave.semantics.compiler.prepared import Prepared, preparing
-from conclave.semantics.requests.forecast import Budget
+from conclave.semantics.requests.forecast import SearchHistory
 from conclave.semantics.requests.request import Request
 
 pytestmark = pytest.mark.soundness
@@ -107,7 +107,7 @@ def test_shorter_stalls_share_their_proofs(monkeypatch, module, proof):
     monkeypatch.setattr(module, proof, lambda *given, **named: calls.append(proof) or prove(*given, **named))
     prepared = Prepared()
     for model in (with_stall(Ping(), 400), with_stall(Ping(), 300), Ping(slow_links=0)):
-        assert search(model, prepared, budget=Budget(has_many_zones=True, drops_messages=True)).holds
+        assert search(model, prepared, history=SearchHistory(has_many_zones=True, drops_messages=True)).holds
     assert len(calls) == 2
 
 
@@ -155,7 +155,7 @@ def test_a_size_that_the_model_gives_stays():
     assert "net" not in size_overrides(search(Narrow(slow_links=0), prepared).model)
 
 
-def test_the_side_searches_of_a_check_inherit(monkeypatch):
+def test_the_attempts_of_a_check_inherit(monkeypatch):
     monkeypatch.setenv(LOW_THRESHOLDS, "1")
     inherit = sizing.with_inherited_sizes
     has_inherited = []

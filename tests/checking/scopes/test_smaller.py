@@ -10,7 +10,7 @@ from conclave.checking.dispatch import dispatch
 from conclave.checking.run_engine import run_engine
 from conclave.command.as_json import verdict_as_dict
 from conclave.command.show_unknown import describe_weaker
-from conclave.deciding.asking.supervisor import Supervisor
+from conclave.deciding.asking.runner import Runner
 from conclave.deciding.asking.unknown import all_unknown
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
@@ -32,7 +32,7 @@ def checked(claim, fits, seconds=None, members="", engine="explorer", now=0):
 
     model = define(f"{SLIPS.format(claim=claim)}\nclass Variant(Slips):\n{members or '    pass'}")["Variant"]()
     request = Request(model, deadline=Deadline(seconds), is_single=True)
-    with patch("conclave.checking.run_engine.dispatch", ask), Supervisor(request, clock=lambda: now).supervising():
+    with patch("conclave.checking.run_engine.dispatch", ask), Runner(request, clock=lambda: now).in_charge():
         return run_engine(request, engine)
 
 
@@ -63,7 +63,7 @@ def test_they_are_asked_beside_a_hopeless_search():
 
 
 def test_none_is_asked_if_the_check_ends_in_time(monkeypatch):
-    monkeypatch.delattr(Supervisor, "task")
+    monkeypatch.delattr(Runner, "task")
     assert checked("self.slipped < 3", lambda n, slips: True, seconds=1000).holds
 
 

@@ -197,7 +197,7 @@ def pinned_protocol(name: str) -> RandomModel:
 
 VARIABLES = ("phase", "heard", "total", "clock", "budget", "net", "flag", "log", "lamp", "stage", "hour")
 EXCUSES = ("self.q()", "self.hour < 3", "self.hour < 3")
-"""A violation that needs more than eager steps is met only after a state has been stored and permuted."""
+"""A violation that needs more than confluent steps is met only after a state has been stored and permuted."""
 
 
 def observed_protocol(rng: Random) -> RandomModel:

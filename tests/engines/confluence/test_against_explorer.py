@@ -93,7 +93,7 @@ def test_random_symmetric_protocols(seeds: range, monkeypatch: pytest.MonkeyPatc
     assert seeds.start or shown["symmetry"], shown
 
 
-def test_eager_steps_whose_end_depends_on_the_names_of_nodes(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_confluent_steps_whose_end_depends_on_the_names_of_nodes(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(symmetry_reduction, "DETECT_AFTER", 0)
     monkeypatch.setattr(symmetry_reduction, "MIN_DETECTION_SECONDS", 1000)
     assert compare_protocol(pinned_protocol("unliftable"))["model error"]

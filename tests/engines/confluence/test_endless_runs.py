@@ -75,7 +75,7 @@ def test_what_ends_a_cycle(way_out: str) -> None:
 
 @pytest.mark.parametrize("wavers", [False, True])
 def test_a_leader_that_goes_on_with_heartbeats(wavers: bool) -> None:
-    """If it wavers, it leads at each halt, but not while it waits for the answer. Only eager steps end these states."""
+    """If it wavers, it leads at each halt, but not while it awaits an answer. Only confluent steps end these states."""
     heartbeat = Action(generated.TIMEOUT, LEADS, "True", 2 if wavers else LEADS, LEADS, asks=True)
     actions = Action(generated.TIMEOUT, 0, "i == 0", LEADS, LEADS, asks=True), heartbeat
     election = Retries({"n": 2, "early_timeouts": 0}, False, "1", actions, KEEPS_PHASE, (0, 1, LEADS, LEADS))
@@ -146,7 +146,7 @@ class Dropping(Election):
 @pytest.mark.parametrize("network", ["order=FIFO", "order=ANY", "order=ANY, losses=UNLIMITED, duplicates=UNLIMITED"])
 @pytest.mark.parametrize("statement", ["when(self.phase[i] == 1)", "self.is_set[i] = True"])
 def test_timeouts_do_not_wait_for_a_step_that_only_drops_messages(network: str, statement: str) -> None:
-    """A node leads if it times out again before it drops its message, which is therefore neither eager nor awaited."""
+    """A node leads if it times out again before it drops its message, which so is neither confluent nor awaited."""
     model = load_class(DROPPING.format(network=network, statement=statement))(n=2, early_timeouts=0)
     truth, reduced = both_engines(model, "uniqueness")
     assert truth.verdict("uniqueness").outcome is Outcome.VIOLATED

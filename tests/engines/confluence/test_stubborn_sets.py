@@ -195,7 +195,7 @@ def test_without_a_conflict_the_other_node_waits() -> None:
 
 @pytest.mark.middle
 def test_the_states_of_a_ring_grow_slowly() -> None:
-    """With eager steps alone, there is a state for each set of nodes that have started."""
+    """With confluent steps alone, there is a state for each set of nodes that have started."""
     ring = {"n": 13, "identities": one_order(13)[0]}
     run = check("chang-roberts", engine="por", options={"reduced_only": True}, **ring)
     assert {run.verdict(name).outcome.value for name in ("uniqueness", "termination")} == {"holds"}

@@ -6,7 +6,7 @@ import pytest
 from hypothesis import HealthCheck, settings
 
 from conclave import Anything, Bool, Map, Range, rule, when
-from conclave.base.deadline import GaveUp, deadline_scope
+from conclave.base.deadline import GaveUp, under_deadline
 from conclave.base.errors import ModelMistake
 from conclave.engines.every_n.diagnosis import samples
 from conclave.engines.every_n.diagnosis.samples import StateSample
@@ -106,5 +106,5 @@ def is_compared(random: RandomModel) -> bool:
 
 def test_no_time_left() -> None:
     batches = BatchEvaluator(compile_model(MODELS["ring"]))
-    with pytest.raises(GaveUp, match="out of time"), deadline_scope(Limits(seconds=0)):
+    with pytest.raises(GaveUp, match="out of time"), under_deadline(Limits(seconds=0)):
         StateSample(batches, 10_000)

@@ -13,7 +13,7 @@ from conclave.models.chang_roberts import ChangRoberts
 from conclave.models.ring import Ring
 from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.native.compiled import NativeSystem, compile_native
-from conclave.semantics.requests.forecast import Budget
+from conclave.semantics.requests.forecast import SearchHistory
 from conclave.semantics.requests.progress import Progress
 
 
@@ -30,8 +30,8 @@ def search_of(native: NativeSystem) -> MemorySearch:
     )
 
 
-def rich(expected_seconds: float = 1000.0) -> Budget:
-    return Budget(explorer=Progress("", 1, 0, 0, 0, 0, 1, 0, 0, expected_seconds=expected_seconds))
+def rich(expected_seconds: float = 1000.0) -> SearchHistory:
+    return SearchHistory(explorer=Progress("", 1, 0, 0, 0, 0, 1, 0, 0, expected_seconds=expected_seconds))
 
 
 def finish(better: BackgroundCompile) -> None:
@@ -93,12 +93,12 @@ def test_a_search_that_is_over_waits_for_no_code() -> None:
 
 
 def test_optimization_waits_for_credit_and_is_paid_from_the_budget() -> None:
-    native, budget = compile_native(compile_model(ChangRoberts(n=3)), optimized=False), rich(100.0)
-    better = BackgroundCompile(native, search_of(native), budget)
-    budget.spent = 25.0
+    native, history = compile_native(compile_model(ChangRoberts(n=3)), optimized=False), rich(100.0)
+    better = BackgroundCompile(native, search_of(native), history)
+    history.spent = 25.0
     better.poll(10.0)
     assert better._compilation is None
-    budget.spent = 20.0
+    history.spent = 20.0
     better.poll(10.0)
     better.stop()
-    assert better._compilation is not None and budget.spent > 20.0
+    assert better._compilation is not None and history.spent > 20.0

@@ -10,7 +10,7 @@ import pytest
 import z3
 
 from conclave import ANY, Election, Network, Param, Range, Timer, Var, check, timeout, when, within
-from conclave.base.deadline import Deadline, OutOfTime, deadline_scope
+from conclave.base.deadline import Deadline, OutOfTime, under_deadline
 from conclave.base.thresholds import LOW_THRESHOLDS
 from conclave.engines.settings.oracle import Kind
 from conclave.engines.settings.parametric import ParametricAutomaton
@@ -226,7 +226,7 @@ def test_little_memory_gives_the_right_answer_or_none() -> None:
 def test_an_oracle_that_was_stopped_goes_on_in_short_turns(monkeypatch) -> None:
     monkeypatch.setenv(LOW_THRESHOLDS, "1")
     parametric, oracle = opened(Fischer(n=3), {"write": [1, 100], "wait": [1, 100]})
-    with pytest.raises(OutOfTime), deadline_scope(Deadline(0)):
+    with pytest.raises(OutOfTime), under_deadline(Deadline(0)):
         oracle.decide((1, 10, 5), parametric.domain)
     assert oracle.decide((1, 10, 10), parametric.domain).kind is Kind.UNSAFE
     assert oracle.decide((1, 10, 11), parametric.domain).kind is Kind.SAFE

@@ -4,11 +4,11 @@ from collections import Counter
 from functools import partial
 from pathlib import Path
 
-from conclave.checking.adapters.explorer.zones.ahead import Ahead
+from conclave.checking.adapters.explorer.zones.ahead import PiecesAhead
 from conclave.checking.adapters.explorer.zones.findings import ZoneFindings
 from conclave.checking.adapters.explorer.zones.hulls import HullFindings
 from conclave.checking.adapters.explorer.zones.temporal import Conditions, compile_questions
-from conclave.deciding.asking.background import Background
+from conclave.deciding.asking.ahead import JobsAhead
 from conclave.deciding.time_method import time_method
 from conclave.engines.search.exploration import compile_for_search
 from conclave.engines.search.restored_runs import FullLink
@@ -40,16 +40,16 @@ def searches_of(model, properties=(), is_symmetric=False):
     space = ZoneSpace(automaton, compile_native(automaton.system, optimized=False), 512 << 20, renamings)
 
     exact = ZoneFindings(request, model, conditions, ZoneSearch(space))
-    walks = Ahead("audit", partial(random_walk, exact.search, model))
+    walks = PiecesAhead("audit", partial(random_walk, exact.search, model))
     hulls = HullFindings(request, model, conditions, exact)
     while not hulls.is_over and hulls.search.seconds < 1:
-        hulls.advance(walks, Background())
+        hulls.advance(walks, JobsAhead())
 
     exact.verdicts.clear()
     if exact.search.finished(max_work=10_000_000).has_failed:
         assert not any(verdict.is_proof for verdict in hulls.verdicts.values())
         raise FullLink(exact.failing_run())
-    exact.decide(walks, Background())
+    exact.decide(walks, JobsAhead())
     return hulls, exact
 
 

@@ -10,7 +10,7 @@ from conclave.checking.dispatch import dispatch
 from conclave.deciding.asking.unknown import all_unknown
 from conclave.deciding.time_method import time_method
 from conclave.loading.find_model import find_model
-from conclave.semantics.requests.forecast import Budget
+from conclave.semantics.requests.forecast import SearchHistory
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Cause, Outcome, Stop
 from tests.laws.subjects import TIMED_FAMILIES, subject
@@ -42,7 +42,7 @@ def compare(model, seed, properties=()) -> Counter:
     if not ticks.is_complete:
         return Counter()
     request = request.about(ticks.model).with_tactics(
-        budget=Budget(has_many_zones=seed % 2 == 1, drops_messages=seed % 2 == 1)
+        history=SearchHistory(has_many_zones=seed % 2 == 1, drops_messages=seed % 2 == 1)
     )
     zones = check_with_zones(request, without_ticks)
 

@@ -2,12 +2,12 @@
 
 from functools import partial
 
-from conclave.checking.adapters.explorer.zones.ahead import Ahead
+from conclave.checking.adapters.explorer.zones.ahead import PiecesAhead
 from conclave.checking.adapters.explorer.zones.eager import EagerFindings
 from conclave.checking.adapters.explorer.zones.findings import ZoneFindings
 from conclave.checking.adapters.explorer.zones.temporal import Conditions
 from conclave.checking.verdicts.goals import final_goal
-from conclave.deciding.asking.background import Background
+from conclave.deciding.asking.ahead import JobsAhead
 from conclave.engines.search.exploration import compile_for_search
 from conclave.engines.zones.audit import random_walk
 from conclave.engines.zones.automaton import Automaton
@@ -47,7 +47,7 @@ class Searches:
         exact = self._findings()
         if exact.search.finished(max_work).has_failed:
             return None
-        exact.decide(Ahead("audit", partial(random_walk, exact.search, self._model)), Background())
+        exact.decide(PiecesAhead("audit", partial(random_walk, exact.search, self._model)), JobsAhead())
         return exact
 
     def eager(self, has_hulls=True):
@@ -56,5 +56,5 @@ class Searches:
         if not has_hulls:
             eager.begin_without_hulls()
         while not eager.is_over and eager.search.seconds < 2:
-            eager.advance(None, Background())
+            eager.advance(None, JobsAhead())
         return eager

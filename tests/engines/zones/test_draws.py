@@ -12,7 +12,7 @@ from conclave.checking.adapters.explorer.zones.check import check_folded, check_
 from conclave.checking.dispatch import dispatch
 from conclave.language.data.variant import copy_model, variant_of
 from conclave.loading.find_model import find_model
-from conclave.semantics.requests.forecast import Budget
+from conclave.semantics.requests.forecast import SearchHistory
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome
 from tests.engines.zones.against_ticks import without_ticks
@@ -103,8 +103,8 @@ def compare(seed, folder) -> Counter:
     ticks = dispatch(request.with_policy(prefers_zones=False).with_tactics(max_states=100_000), "explorer")
     if not ticks.is_complete:
         return Counter()
-    budget = Budget(has_many_zones=seed % 2 == 1, drops_messages=seed % 2 == 1)
-    zones = check_with_zones(request.about(ticks.model).with_tactics(budget=budget), without_ticks)
+    history = SearchHistory(has_many_zones=seed % 2 == 1, drops_messages=seed % 2 == 1)
+    zones = check_with_zones(request.about(ticks.model).with_tactics(history=history), without_ticks)
 
     counts = Counter()
     for name in PROPERTIES:
@@ -168,6 +168,6 @@ class Rally(Election):
 
 def test_a_renaming_makes_up_no_run_in_which_time_stops():
     request = Request(Rally(n=3), properties=["termination"], memory=512 << 20, threads=1)
-    reduced = check_with_zones(request.with_tactics(budget=Budget(has_many_zones=True)), without_ticks)
+    reduced = check_with_zones(request.with_tactics(history=SearchHistory(has_many_zones=True)), without_ticks)
     assert reduced.figures.states < check_with_zones(request, without_ticks).figures.states
     assert reduced.verdict("termination").is_proof

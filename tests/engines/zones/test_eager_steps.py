@@ -32,7 +32,7 @@ from conclave import (
 )
 from conclave.checking.adapters.explorer.zones.eager import EagerFindings
 from conclave.deciding import budgets
-from conclave.deciding.asking.background import Background
+from conclave.deciding.asking.ahead import JobsAhead
 from conclave.engines.audit.discrepancy import AuditError
 from conclave.engines.zones.graph import ZoneGraph
 from conclave.engines.zones.locality import Locality
@@ -783,7 +783,7 @@ def test_eager_steps_without_memory_leave_the_check_to_the_other_searches(is_ful
     space = eager.search.space
     space.fields.limit = space.fields.free + (0 if is_full else space.memory // 2)
     if is_full:
-        eager.advance(None, Background())
+        eager.advance(None, JobsAhead())
     assert not eager.are_behind() and not eager.is_promising
 
 

@@ -9,7 +9,7 @@ from conclave.checking.dispatch import dispatch
 from conclave.language.timeouts.waits import wait
 from conclave.loading.find_model import find_model
 from conclave.semantics.interpreter.interpreter import Interpreter
-from conclave.semantics.requests.forecast import Budget
+from conclave.semantics.requests.forecast import SearchHistory
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome
 from tests.editing import edited
@@ -23,8 +23,8 @@ pytestmark = pytest.mark.soundness
 
 def searched(model, seed, **settings):
     """Odd seeds use the reductions."""
-    budget = Budget(has_many_zones=seed % 2 == 1, drops_messages=seed % 2 == 1)
-    request = Request(model, memory=512 << 20, threads=1, options={"exhaustive": True}, budget=budget, **settings)
+    history = SearchHistory(has_many_zones=seed % 2 == 1, drops_messages=seed % 2 == 1)
+    request = Request(model, memory=512 << 20, threads=1, options={"exhaustive": True}, history=history, **settings)
     return dispatch(request, "explorer")
 
 

@@ -14,7 +14,7 @@ from conclave.checking.scopes.until_goal import answer_of
 from conclave.deciding.time_method import time_method
 from conclave.language.data.variant import copy_model
 from conclave.regression.comparing.mutants import mutants_of
-from conclave.semantics.requests.forecast import Budget
+from conclave.semantics.requests.forecast import SearchHistory
 from conclave.semantics.requests.property_selection import existing_properties
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome
@@ -31,7 +31,7 @@ def compare(model, seed, name="termination") -> Counter:
     question = until_goal(model, name).with_tactics(max_states=20_000)
     if not existing_properties(model, [name]) or not time_method(question).is_by_zones:
         return Counter()
-    whole = run_engine(question.with_policy(ends_at_goal=False).with_tactics(budget=Budget()))
+    whole = run_engine(question.with_policy(ends_at_goal=False).with_tactics(history=SearchHistory()))
     with pytest.MonkeyPatch.context() as patch:
         if seed % 2:
             patch.setenv(LOW_THRESHOLDS, "1")

@@ -47,7 +47,7 @@ def test_a_stall_needs_one_search() -> None:
     with recording() as entries:
         assert check(Pinged, longest_stall=1250, properties="uniqueness").holds
     # Whether side searches have begun by then depends on the clock.
-    assert [entry.unit for entry in entries if not entry.is_in_background] == ["step", "zone"]  # first runs, search
+    assert [entry.unit for entry in entries if not entry.is_in_worker] == ["step", "zone"]  # first runs, search
 
 
 class Deferring(RaftTimed):

@@ -9,7 +9,7 @@ from conclave.checking.dispatch import dispatch
 from conclave.language.data.variant import copy_model
 from conclave.language.timeouts.timing import timing_of
 from conclave.loading.find_model import find_model
-from conclave.semantics.requests.forecast import Budget
+from conclave.semantics.requests.forecast import SearchHistory
 from conclave.semantics.requests.request import Request
 from tests.editing import edited
 from tests.engines.zones.against_ticks import compare, generated_election, require_answers
@@ -54,7 +54,7 @@ def test_timers(seeds: range, tmp_path) -> None:
 def test_nodes_that_start_late_are_symmetric() -> None:
     model = find_model("kubernetes")(n=3, start_within=100)
     whole, reduced = (
-        dispatch(Request(model, properties=("uniqueness",), budget=Budget(has_many_zones=is_large)), "explorer")
+        dispatch(Request(model, properties=("uniqueness",), history=SearchHistory(has_many_zones=is_large)), "explorer")
         for is_large in (False, True)
     )
     assert reduced.figures.has_zones

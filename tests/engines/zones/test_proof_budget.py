@@ -15,7 +15,7 @@ from conclave.engines.confluence import ignored_messages
 from conclave.engines.search.memory import memory_search
 from conclave.engines.zones import search
 from conclave.semantics.requests import forecast
-from conclave.semantics.requests.forecast import Budget
+from conclave.semantics.requests.forecast import SearchHistory
 from conclave.semantics.requests.request import Request
 from tests.fast_clock import FAST, set_clock_speed
 
@@ -88,11 +88,11 @@ def make_hard(monkeypatch):
 def test_a_short_search_does_not_wait_for_a_hard_proof(make_hard):
     whole = searched(Counters(), options={"no_symmetry": True}).figures.states
     attempts = make_hard(zone_check, "find_renamings", 100 * whole)
-    budget = Budget()
-    result = searched(Counters(), budget=budget)
+    history = SearchHistory()
+    result = searched(Counters(), history=history)
     assert result.holds
     assert result.figures.states == whole
-    assert 0 < STORED_ZONE.seconds(sum(attempts) - len(attempts)) <= budget.proofs.earned / 2
+    assert 0 < STORED_ZONE.seconds(sum(attempts) - len(attempts)) <= history.proofs.earned / 2
 
 
 def test_a_long_search_gets_its_reduction(make_hard):
@@ -139,9 +139,9 @@ def delay_obsolete(make_hard, monkeypatch):
 
 def chatter(zones, **options):
     """Return the result, the account of its proofs, and the work of that of obsolete messages."""
-    budget = Budget()
-    result = searched(Chatter(longest_stall=300, latency=100), zones=zones, budget=budget, **options)
-    return result, budget.proofs, budget.proofs.spent[obsolete_proof.OBSOLETE_MESSAGES]
+    history = SearchHistory()
+    result = searched(Chatter(longest_stall=300, latency=100), zones=zones, history=history, **options)
+    return result, history.proofs, history.proofs.spent[obsolete_proof.OBSOLETE_MESSAGES]
 
 
 @pytest.mark.parametrize("zones", [True, False])
@@ -167,7 +167,7 @@ def test_a_proof_in_turns_repeats_no_work(delay_obsolete, zones):
 def test_a_full_link_ends_the_wait(delay_obsolete, zones):
     delay_obsolete(2000)
     model = Chatter(longest_stall=2000, latency=100)
-    assert searched(model, zones=zones, finds_sizes=False, budget=Budget(drops_messages=True)).holds
+    assert searched(model, zones=zones, finds_sizes=False, history=SearchHistory(drops_messages=True)).holds
 
 
 def test_the_limit_of_ticks_ends_the_wait(delay_obsolete):

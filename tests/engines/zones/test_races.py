@@ -9,13 +9,13 @@ from conclave.base.errors import ModelMistake
 from conclave.checking.adapters.explorer.zones.check import ZoneCheck
 from conclave.checking.adapters.explorer.zones.stages import StagedCheck
 from conclave.checking.race_limit import FEW_RACES
-from conclave.deciding.asking.background import Background
+from conclave.deciding.asking.ahead import JobsAhead
 from conclave.deciding.decision import has_run
 from conclave.deciding.time_method import time_method
 from conclave.engines.zones.undecided import Undecided
 from conclave.language.data.sizes import open_sizes, resized
 from conclave.regression.comparing.mutants import mutants_of
-from conclave.semantics.requests.forecast import Budget
+from conclave.semantics.requests.forecast import SearchHistory
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome
 from tests.durations.cases import case_of
@@ -34,15 +34,15 @@ def compare(model, seed, properties=()) -> int:
     if not time_method(request).is_by_zones:
         return 0
     try:
-        exact = ZoneCheck(request.with_tactics(max_states=20_000), Background()).run()
+        exact = ZoneCheck(request.with_tactics(max_states=20_000), JobsAhead()).run()
     except Undecided:
         return 0
     if not exact.is_complete:
         return 0
 
-    request = request.with_tactics(budget=Budget(has_many_zones=seed % 2 == 1))
+    request = request.with_tactics(history=SearchHistory(has_many_zones=seed % 2 == 1))
     compared = 0
-    for stage in StagedCheck(request, Background()).stages():
+    for stage in StagedCheck(request, JobsAhead()).stages():
         for found in stage.verdicts:
             expected = exact.verdict(found.property)
             is_claimed = has_run(found) or FEW_RACES.is_exact(stage)

@@ -20,7 +20,7 @@ from conclave import (
     when,
 )
 from conclave.checking.dispatch import dispatch
-from conclave.semantics.requests.forecast import Budget
+from conclave.semantics.requests.forecast import SearchHistory
 from conclave.semantics.requests.request import Request
 
 pytestmark = pytest.mark.soundness
@@ -95,7 +95,9 @@ class Renewal(Race):
 
 def assert_violated_for_each_node(cls: type[Race], name: str) -> None:
     for node in range(2):
-        request = Request(cls(watched=node), properties=[name], prefers_zones=True, budget=Budget(has_many_zones=True))
+        request = Request(
+            cls(watched=node), properties=[name], prefers_zones=True, history=SearchHistory(has_many_zones=True)
+        )
         result = dispatch(request, "explorer")
         assert result.figures.has_zones
         assert result.verdict(name).sign == "✗", node

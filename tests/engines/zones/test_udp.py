@@ -22,7 +22,7 @@ from conclave import (
 from conclave.checking.dispatch import dispatch
 from conclave.deciding.time_method import time_method
 from conclave.refuting.timed.timed_runs import TimedRuns
-from conclave.semantics.requests.forecast import Budget
+from conclave.semantics.requests.forecast import SearchHistory
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome
 from tests.engines.zones.against_ticks import compare
@@ -119,7 +119,9 @@ class Gossip(Election):
 def test_symmetry_renames_the_messages(latency, expected):
     model = Gossip(n=4, interval=50, latency=latency, order=ANY, crashes=1, partial_sends=True)
     plain = by_zones(model, "few_are_misled", options={"exhaustive": True, "no_symmetry": True})
-    reduced = by_zones(model, "few_are_misled", options={"exhaustive": True}, budget=Budget(has_many_zones=True))
+    reduced = by_zones(
+        model, "few_are_misled", options={"exhaustive": True}, history=SearchHistory(has_many_zones=True)
+    )
     assert plain.verdict("few_are_misled").outcome is reduced.verdict("few_are_misled").outcome is expected
     assert 4 * reduced.figures.states < plain.figures.states
 

@@ -7,7 +7,7 @@ from hypothesis import strategies as st
 from conclave import check
 from conclave.command.main import main
 from conclave.deciding import budgets
-from conclave.deciding.asking.supervisor import Supervisor
+from conclave.deciding.asking.runner import Runner
 from conclave.explaining.advice import advise
 from conclave.explaining.advice.terms import declare_term
 from tests.diagnosing.hints.flawed_elections import HASTY, HEAD, STALE, STANDBY, TIES, advice_of, explore
@@ -100,7 +100,7 @@ def test_one_thread_tries_advice_without_a_fork(monkeypatch):
 
 
 def test_a_stall_gets_no_advice(monkeypatch):
-    monkeypatch.setattr(Supervisor, "task", lambda *_: pytest.fail("a trial has started"))
+    monkeypatch.setattr(Runner, "task", lambda *_: pytest.fail("a trial has started"))
     assert advice_of(explore(STANDBY)) == []
 
 

@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from conclave import Election, Map, Param, Range, Var, check, timeout
-from conclave.base.deadline import Cause, Deadline, OutOfTime, deadline_scope
+from conclave.base.deadline import Cause, Deadline, OutOfTime, under_deadline
 from conclave.checking.verdicts.states import exploration_result, violation_verdict
 from conclave.engines.search.exploration import explore
 from conclave.explaining.shrinking.simplification import simplify_traces
@@ -65,7 +65,7 @@ def test_a_long_run_is_prepared_with_fewer_steps_than_it_has(performed):
 
 def test_sums_and_reordering_end_with_the_deadline():
     trace = violation_verdict(explored(5), 0).trace
-    with deadline_scope(Deadline(is_cancelled=True)):
+    with under_deadline(Deadline(is_cancelled=True)):
         with pytest.raises(OutOfTime):
             Chains(trace).to(len(trace))
         with pytest.raises(OutOfTime):

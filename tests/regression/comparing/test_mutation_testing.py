@@ -81,5 +81,5 @@ def test_a_mutant_with_the_same_graph_is_compiled_once(monkeypatch: pytest.Monke
     compiled = []
     system = Compiler.system
     monkeypatch.setattr(Compiler, "system", lambda *given: compiled.append(0) or system(*given))
-    fate = run_mutant(same, my_election.__file__, [replace(usual, is_settled_by_graph=True)], None)
+    fate = run_mutant(same, my_election.__file__, [replace(usual, is_decided_by_graph=True)], None)
     assert fate.status is MutantStatus.EQUIVALENT and len(compiled) == 1

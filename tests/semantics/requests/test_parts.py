@@ -34,7 +34,7 @@ def test_a_further_question_inherits_only_resources_and_policy() -> None:
     further = follow_up(request, request.model, ["uniqueness"])
     assert (further.threads, further.policy.is_bounded) == (1, True)
     assert (further.question.wider, further.tactics.may_fork, further.listener) == (1, False, parts.SILENCE)
-    assert further.tactics.budget is not request.tactics.budget
+    assert further.tactics.history is not request.tactics.history
 
 
 def test_a_copy_with_the_same_question_builds_no_formula_again() -> None:

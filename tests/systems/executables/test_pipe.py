@@ -7,7 +7,7 @@ import tracemalloc
 
 import pytest
 
-from conclave.base.deadline import Deadline, OutOfTime, deadline_scope
+from conclave.base.deadline import Deadline, OutOfTime, under_deadline
 from conclave.base.errors import UsageError
 from conclave.base.worker import Worker, contained
 from conclave.systems.executables.building import build_once
@@ -98,7 +98,7 @@ def test_a_node_that_does_not_read_hangs():
 
 def test_a_deadline_ends_the_wait_and_the_processes(tmp_path):
     process = unruly("hang", tmp_path / "ids")
-    with deadline_scope(Deadline(is_needless=lambda: bool(noted(tmp_path / "ids")))):
+    with under_deadline(Deadline(is_needless=lambda: bool(noted(tmp_path / "ids")))):
         failure(process, kind=OutOfTime)
     assert_all_end(tmp_path / "ids")
 

@@ -15,8 +15,8 @@ from conclave.deciding.asking.abandoning import Abandonable
 from conclave.deciding.asking.follow_up import Ask
 from conclave.deciding.asking.ledger import Ledger, report_finding
 from conclave.deciding.asking.log import note_marks
+from conclave.deciding.asking.runner import Runner
 from conclave.deciding.asking.search import FoldedSearch
-from conclave.deciding.asking.supervisor import Supervisor
 from conclave.deciding.asking.unknown import STOPPED_AT_VIOLATION, all_unknown, stop_for_ending
 from conclave.deciding.evidence import THE_MODEL
 from conclave.deciding.time_method import time_method
@@ -38,12 +38,12 @@ _SHARE_OF_LIMIT_ALONE = 0.3
 class Agenda:
     """One check. ``ask`` puts one question to an engine, and ``plan`` checks a whole scope."""
 
-    def __init__(self, request: Request, engine: str, plan: Plan, ask: Ask, supervisor: Supervisor) -> None:
+    def __init__(self, request: Request, engine: str, plan: Plan, ask: Ask, runner: Runner) -> None:
         self._request = request
         self._engine = engine
         self._plan = plan
         self._ask = ask
-        self._supervisor = supervisor
+        self._runner = runner
         is_plain_search = engine in (AUTO, EXPLORER) and not request.options and request.policy.races is None
         self._has_attempts = is_plain_search and Traits.of(request.model).has_editable_rules
 
@@ -93,9 +93,7 @@ class Agenda:
 
         request = self._request
         searcher = Searcher(self._plan, self._ask)
-        return Turns(
-            request, self._has_attempts, searcher, self._supervisor, self._standing, self._prepared, self._show
-        )
+        return Turns(request, self._has_attempts, searcher, self._runner, self._standing, self._prepared, self._show)
 
     # During the user's question.
 
@@ -105,7 +103,7 @@ class Agenda:
         is_watched = self._has_attempts or (may_stop_at_violation and time_method(request, engine).is_by_zones)
         if request.question.is_follow_up or not is_watched:
             return self._ask(request, engine)
-        with self._supervisor.listening(self._on_poll), tallying(self._tally):
+        with self._runner.listening(self._on_poll), tallying(self._tally):
             found = self._ask(request.with_listener(on_progress=self._on_progress), engine)
 
         for verdict in found.verdicts:
@@ -148,7 +146,7 @@ class Agenda:
         """Return whether the check is long. A short one ends by itself, and has shorter counterexamples."""
         limit = self._request.deadline.seconds
         alone = threshold(budgets.WORK_ALONE, low=0.0)
-        is_late = limit is not None and self._supervisor.elapsed > min(alone, _SHARE_OF_LIMIT_ALONE * limit)
+        is_late = limit is not None and self._runner.elapsed > min(alone, _SHARE_OF_LIMIT_ALONE * limit)
         if not self._is_long and (self._tally.spent > alone or is_late):
             from conclave.checking.scopes.report import describe_random_violation
 

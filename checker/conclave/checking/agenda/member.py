@@ -14,15 +14,15 @@ from conclave.checking.agenda.table import Attempt
 from conclave.checking.scopes.report import Report
 from conclave.deciding import budgets
 from conclave.deciding.asking.follow_up import Ask
+from conclave.deciding.asking.runner import detached
 from conclave.deciding.asking.search import FoldedSearch
 from conclave.deciding.asking.serialization import from_bytes, to_bytes
-from conclave.deciding.asking.supervisor import detached
 from conclave.deciding.asking.task import Task
 from conclave.deciding.evidence import THE_MODEL
 from conclave.language.data.variant import copy_model
 from conclave.language.model import Model
 from conclave.semantics.compiler.prepared import Prepared, preparing
-from conclave.semantics.requests.forecast import Budget
+from conclave.semantics.requests.forecast import SearchHistory
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
 from conclave.semantics.requests.simulation_options import SEED
@@ -100,7 +100,7 @@ class Searcher(NamedTuple):
             .about(copy_model(request.model))  # the user's question may be at work on the original
             .with_question(wider=1)
             .with_resources(memory=memory, threads=1)
-            .with_tactics(may_fork=False, budget=Budget())
+            .with_tactics(may_fork=False, history=SearchHistory())
             .with_listener(on_progress=_end_turn)
         )
         with preparing(prepared.copy(), inherits=True), ExitStack() as stack:

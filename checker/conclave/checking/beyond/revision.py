@@ -7,7 +7,7 @@ from functools import partial
 from typing import TYPE_CHECKING
 
 from conclave.base.deadline import Cause, GaveUp, interruptible
-from conclave.deciding.asking.background import Background, Job
+from conclave.deciding.asking.ahead import Job, JobsAhead
 from conclave.deciding.asking.search import Check
 from conclave.deciding.asking.unknown import memory_note, ran_out_of_memory
 from conclave.deciding.decision import decide
@@ -31,14 +31,12 @@ if TYPE_CHECKING:
 
 
 def beyond_horizon(check: Check) -> Iterator[Evidence]:
-    return _look_beyond(check.request, check.result, check.background, is_brief=False)
+    return _look_beyond(check.request, check.result, check.ahead, is_brief=False)
 
 
-def revise_beyond_horizon(
-    request: Request, result: Run, background: Background | None = None, is_brief: bool = False
-) -> Run:
+def revise_beyond_horizon(request: Request, result: Run, ahead: JobsAhead | None = None, is_brief: bool = False) -> Run:
     """The same question about another search. ``is_brief``: an earlier question allows a brief sample."""
-    return decide(result, _look_beyond(request, result, background or Background(), is_brief))
+    return decide(result, _look_beyond(request, result, ahead or JobsAhead(), is_brief))
 
 
 def _may_look_beyond(request: Request) -> bool:
@@ -65,7 +63,7 @@ def start_first_walks(check: Check) -> None:
         from conclave.deciding.lifted.walks import WalksBeyond, walks_key
 
         sample = WalksBeyond(_testable(request), {}, is_brief=False)
-        check.background.start(Job(walks_key(model, sample), model, partial(_first_walks, request, sample)))
+        check.ahead.start(Job(walks_key(model, sample), model, partial(_first_walks, request, sample)))
 
 
 def _first_walks(request: Request, sample: WalksBeyond) -> WalkReport | None:
@@ -98,7 +96,7 @@ def _names_to_test(request: Request, result: Run) -> list[str]:
     return [name for name in names if name not in result.looked_beyond]
 
 
-def _look_beyond(request: Request, result: Run, background: Background, is_brief: bool) -> Iterator[Evidence]:
+def _look_beyond(request: Request, result: Run, ahead: JobsAhead, is_brief: bool) -> Iterator[Evidence]:
     names = _names_to_test(request, result)
     if not names or not _may_look_beyond(request):
         return
@@ -121,7 +119,7 @@ def _look_beyond(request: Request, result: Run, background: Background, is_brief
         try:
             with interruptible(request.deadline):
                 if not result.interrupted and not unbounded.is_interrupted:
-                    walked += only_runs(look_beyond(result, sample, unbounded, background))
+                    walked += only_runs(look_beyond(result, sample, unbounded, ahead))
         except GaveUp as problem:
             yield CutShort(request.deadline.is_ctrl_c(problem))
     yield from walked

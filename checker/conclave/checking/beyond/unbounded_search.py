@@ -42,11 +42,11 @@ def check_unbounded(request: Request, bounded: Run, names: Collection[str]) -> U
     if is_needed:
         limit *= budgets.UNBOUNDED_COPY_FACTOR_IF_UNKNOWN
     question = follow_up(request, bounded.model, names, limit)
-    budget = request.tactics.budget.for_further_search()
+    history = request.tactics.history.for_further_search()
     try:
         if (copy := unbounded_copy(question)) is None:
             return Unbounded()
-        question = question.about(copy).with_tactics(budget=budget)
+        question = question.about(copy).with_tactics(history=history)
         question = question.with_question(asks_about_starvation=bounded.starvation is not None)
         # Ticks need an exact search to show that chance stops ties, and such ties drive the numbers apart.
         if (

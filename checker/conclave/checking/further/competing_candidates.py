@@ -44,7 +44,7 @@ def start_competing_candidates(check: Check) -> None:
     variant = _with_competition(check)
     if variant is not None and not open_sizes(variant.model) and check.engine != SIMULATE:
         question = follow_up(check.request, variant.model, _invariants(check.request), budgets.COMPETITION_STATES)
-        check.background.start_search(question, partial(search_or_sample, check.ask))
+        check.ahead.start_search(question, partial(search_or_sample, check.ask))
 
 
 def competing_candidates(check: Check) -> Iterator[Evidence]:
@@ -86,9 +86,9 @@ def _search(check: Check, model: Model, names: list[str]) -> Run:
         raise Interrupted("interrupted")
     question = follow_up(request, with_limits_of(check.result.model, model), names, budgets.COMPETITION_STATES)
     report = partial(report_finding, request)
-    question = question.with_tactics(budget=request.tactics.budget)
+    question = question.with_tactics(history=request.tactics.history)
     question = question.with_listener(on_verdict=report, on_progress=request.listener.on_progress)
-    found = check.background.search(question, partial(search_or_sample, check.ask))
+    found = check.ahead.search(question, partial(search_or_sample, check.ask))
     # In the background, a violation of another invariant may have ended the work.
     return found if found.figures is None else sample_unless_decided(check.ask, question, found)
 

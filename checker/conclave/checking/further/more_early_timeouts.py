@@ -62,11 +62,11 @@ def start_any_timing(check: Check, of_states: Run) -> None:
         return
 
     model = with_limits_of(of_states.model, questions[0].model)
-    check.background.start_search(as_search(follow_up(request, model, names, budgets.EARLY_TIMEOUTS_STATES)), check.ask)
+    check.ahead.start_search(as_search(follow_up(request, model, names, budgets.EARLY_TIMEOUTS_STATES)), check.ask)
     if any(verdict.horizon for verdict in of_states.verdicts) and not _has_few_states(of_states):
         from conclave.refuting.walks.look import start_compiled_runs
 
-        start_compiled_runs(model, WalksBeyond(tuple(names), {}, is_brief=False), check.background)
+        start_compiled_runs(model, WalksBeyond(tuple(names), {}, is_brief=False), check.ahead)
 
 
 def more_early_timeouts(check: Check) -> Iterator[Evidence]:
@@ -213,17 +213,17 @@ class _Search:
     def _request_for(self, question: TimingQuestion, limits: Request, names: Collection[str]) -> Request:
         request = follow_up(limits, with_limits_of(self._sized, question.model), names, budgets.EARLY_TIMEOUTS_STATES)
         report = partial(report_finding, self._request)
-        request = request.with_tactics(budget=limits.tactics.budget)
+        request = request.with_tactics(history=limits.tactics.history)
         return request.with_listener(on_verdict=report, on_progress=limits.listener.on_progress)
 
     def _explore(self, request: Request, _: str) -> Run:
-        found = self._check.background.search(request.with_listener(on_partial_result=None), self._check.ask)
+        found = self._check.ahead.search(request.with_listener(on_partial_result=None), self._check.ask)
         if not found.is_unbounded:
             self._sized = found.model
 
         # What holds in the unbounded copy does not depend on how large the numbers are, only on how far apart.
         is_brief = not request.selection.temporal and {*request.properties} <= self._first.holding_with_counters.keys()
-        return revise_beyond_horizon(request, found, self._check.background, is_brief)
+        return revise_beyond_horizon(request, found, self._check.ahead, is_brief)
 
     def _take(self, question: TimingQuestion, found: Run) -> Iterator[Evidence]:
         yield from if_cut_short(found)

@@ -10,7 +10,7 @@ from contextlib import suppress
 
 from conclave.base.errors import ModelFault, ModelMistake
 from conclave.checking.scopes.report import Answer, CheckScope, Report
-from conclave.deciding.asking.background import Background
+from conclave.deciding.asking.ahead import JobsAhead
 from conclave.deciding.asking.ledger import is_finding
 from conclave.deciding.asking.log import asking_all
 from conclave.deciding.asking.search import Check, FoldedSearch
@@ -19,7 +19,7 @@ from conclave.deciding.decision import carried, decide
 from conclave.deciding.evidence import Carries, Evidence, Relation, StandIn, Unasked, Widened
 from conclave.deciding.time_method import allows_zones
 from conclave.language.properties import NO_MODEL_ERROR
-from conclave.semantics.requests.forecast import Budget
+from conclave.semantics.requests.forecast import SearchHistory
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.cutoffs import describe_cutoffs
 from conclave.semantics.results.engine_names import EXPLORER
@@ -55,7 +55,7 @@ def search_until_goals(request: Request, check: CheckScope) -> Iterator[Report]:
     proofs: list[tuple[Request, Run]] = []
     for name in with_goals(request):
         question = request.for_properties([name]).with_policy(ends_at_goal=True, prefers_zones=True)
-        question = question.with_tactics(budget=Budget())
+        question = question.with_tactics(history=SearchHistory())
         with suppress(ModelMistake, ModelFault):  # the user's question reports these
             with asking_all(_title(name)):
                 found = check(question, FoldedSearch())
@@ -95,7 +95,7 @@ def _widened(question: Request, found: Run, check: CheckScope) -> Run:
     def run_check(scope: Request, engine: str) -> Run:
         return check(scope, FoldedSearch())
 
-    widening = Check(question, EXPLORER, run_check, Background())
+    widening = Check(question, EXPLORER, run_check, JobsAhead())
     widening.result = decide(found, any_stall(question, found, widening.folded))
     return decide(widening.result, wider_limits(widening, run_check))
 

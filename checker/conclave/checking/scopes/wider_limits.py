@@ -151,7 +151,7 @@ class _Widening:
                 .with_question(least_early_timeouts=request.question.wider)
                 .until(deadline)
                 .with_options(request.options if is_demanded else {})
-                .with_tactics(budget=request.tactics.budget.for_further_search())
+                .with_tactics(history=request.tactics.history.for_further_search())
                 .with_listener(on_progress=request.listener.on_progress)
             )
             with suppress(ModelMistake, UsageError), asking_all(f"limits × {factor}"):

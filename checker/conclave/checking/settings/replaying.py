@@ -5,7 +5,7 @@ from contextlib import suppress
 from dataclasses import replace
 from typing import NamedTuple
 
-from conclave.base.deadline import Cause, Deadline, GaveUp, OutOfTime, check_deadlines, deadline_scope
+from conclave.base.deadline import Cause, Deadline, GaveUp, OutOfTime, check_deadlines, under_deadline
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.exact import as_fraction, exact
 from conclave.checking.settings.opening import reduced_space, with_room
@@ -108,7 +108,7 @@ class ReplayingOracle:
 
     def _search(self, point: Point, domain: Polytope) -> Part | None:
         if not self._is_reduced and self._zones < _PLAIN_ZONES:
-            with suppress(OutOfTime), deadline_scope(Deadline(_PLAIN_SECONDS)):
+            with suppress(OutOfTime), under_deadline(Deadline(_PLAIN_SECONDS)):
                 return self._oracle.decide(point, domain)
             check_deadlines()
         if not self._is_reduced:

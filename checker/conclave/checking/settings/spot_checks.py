@@ -7,7 +7,7 @@ and so does one that the user interrupts.
 from dataclasses import replace
 from itertools import product
 
-from conclave.base.deadline import Cause, Deadline, GaveUp, Interrupted, deadline_scope
+from conclave.base.deadline import Cause, Deadline, GaveUp, Interrupted, under_deadline
 from conclave.base.errors import InternalError
 from conclave.base.exact import as_fraction
 from conclave.checking.dispatch import dispatch
@@ -23,7 +23,7 @@ from conclave.engines.settings.polytope import Setting, point_of
 from conclave.engines.settings.samples import Border, borders, round_setting
 from conclave.engines.settings.summary import Summary
 from conclave.language.data.variant import copy_model
-from conclave.semantics.requests.forecast import Budget
+from conclave.semantics.requests.forecast import SearchHistory
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import AUTO, EXPLORER
 from conclave.semantics.results.safeguards import Safeguard
@@ -42,7 +42,7 @@ class SpotChecks:
         self._question = question
         self._parametric = parametric
         self._deadline = deadline
-        self._budget = Budget()  # it remembers which reductions pay
+        self._history = SearchHistory()  # it remembers which reductions pay
         self.results: dict[Setting, Run] = {}
         self.proved: Run | None = None
         """The first check of a safe setting. Only it asks the further questions, which tell what a proof assumes."""
@@ -130,7 +130,7 @@ class SpotChecks:
         """Return each border in the coarsest precision that has a setting on both of its sides."""
         found: list[Border] = []
         for steps in self._question.steps:
-            with deadline_scope(self._deadline):
+            with under_deadline(self._deadline):
                 finer = borders(summary, self._parametric.domain, steps, self._question.own)
             found = [old if _is_complete(old) else new for old, new in zip(found or finer, finer, strict=True)]
             if all(map(_is_complete, found)):
@@ -166,7 +166,7 @@ class SpotChecks:
             self._question.request.about(self._parametric.model_at(setting))
             .until(self._deadline)
             .with_policy(is_bounded=True, prefers_zones=True, may_use_hulls=True)
-            .with_tactics(budget=self._budget, widening_seconds=0)
+            .with_tactics(history=self._history, widening_seconds=0)
             .with_listener(on_progress=None)
         )
 

@@ -222,7 +222,7 @@ def stop_reason(exploration: Exploration) -> Stop | None:
 
     if exploration.request.deadline.is_cancelled:
         # The default engine has cancelled the search. It keeps only the reason that the states will not fit.
-        report = exploration.request.tactics.budget.explorer
+        report = exploration.request.tactics.history.explorer
         if report is None or report.will_fit:
             return Stop(Cause.NOT_NEEDED, Text("the search ended", extent))
         return Stop(Cause.MEMORY, with_advice(WILL_NOT_FIT, exploration, SEARCH_ON_DISK))

@@ -12,7 +12,7 @@ from contextlib import redirect_stdout, suppress
 from functools import partial
 from itertools import product, takewhile
 
-from conclave.base.deadline import Deadline, OutOfTime, check_deadlines, deadline_scope
+from conclave.base.deadline import Deadline, OutOfTime, check_deadlines, under_deadline
 from conclave.base.errors import UsageError
 from conclave.base.work import RECORDED_STEP, spend
 from conclave.command.reports.markup import Markup, compressed_markup, element, join
@@ -103,7 +103,7 @@ def _answers(trace: Trace, questions: list[WhyQuestion], effort: Effort) -> Iter
     overrun = Deadline(is_needless=effort.portion(_SHARE_WITH_OVERRUN), has_grace=False)
 
     def whole_answer(question: WhyQuestion, at: int) -> Sequence[Section] | None:
-        with suppress(OutOfTime), deadline_scope(overrun):
+        with suppress(OutOfTime), under_deadline(overrun):
             return answers.in_state(question, at).sections
         check_deadlines()  # an outer one may have passed
         return None

@@ -30,7 +30,7 @@ class PlanEntry:
     states: int | None = None
     seconds: float = 0.0
     answer: str = ""
-    is_in_background: bool = False
+    is_in_worker: bool = False
     unit: str = "state"
 
 

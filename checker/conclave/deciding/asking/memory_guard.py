@@ -4,7 +4,7 @@ import time
 from collections.abc import Iterator
 from contextlib import contextmanager
 
-from conclave.base.deadline import POLL_SECONDS, Deadline, OutOfMemory, deadline_scope, on_each_poll
+from conclave.base.deadline import POLL_SECONDS, Deadline, OutOfMemory, on_each_poll, under_deadline
 from conclave.base.process_memory import own_bytes_beyond
 from conclave.deciding import budgets
 from conclave.semantics.requests.memory_limit import memory_remedy
@@ -24,5 +24,5 @@ def within_memory(limit: int) -> Iterator[None]:
             if own_bytes_beyond(most):
                 raise OutOfMemory(f"out of memory; choose smaller parameters, or {memory_remedy()}")
 
-    with deadline_scope(Deadline()), on_each_poll(poll):
+    with under_deadline(Deadline()), on_each_poll(poll):
         yield

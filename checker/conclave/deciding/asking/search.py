@@ -8,7 +8,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass, field, replace
 
 from conclave.base.deadline import Cause, GaveUp, time_limit
-from conclave.deciding.asking.background import Background
+from conclave.deciding.asking.ahead import JobsAhead
 from conclave.deciding.asking.follow_up import Ask, as_sample, as_search, follow_up, with_limits_of
 from conclave.deciding.asking.ledger import Ledger
 from conclave.deciding.asking.unknown import (
@@ -22,7 +22,7 @@ from conclave.deciding.asking.unknown import (
 from conclave.deciding.decision import has_run
 from conclave.language.data.lifted_bounds import is_widened
 from conclave.language.model import Model
-from conclave.semantics.requests.forecast import Budget
+from conclave.semantics.requests.forecast import SearchHistory
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EXPLORER, SIMULATE
 from conclave.semantics.results.verdict import Run, Verdict
@@ -42,7 +42,7 @@ class Check:
     request: Request
     engine: str
     ask: Ask
-    background: Background
+    ahead: JobsAhead
     folded: FoldedSearch = field(default_factory=FoldedSearch)
     result: Run = field(init=False)
     """The verdicts so far."""
@@ -65,11 +65,13 @@ class Check:
         question = follow_up(self.request, model, names, max_states)
         if self.result.interrupted and self.request.deadline.is_ctrl_c():
             return all_unknown(question, EXPLORER, stop_with_remedy(Cause.INTERRUPT, "interrupted"))
-        budget = Budget(has_many_states=self.request.tactics.budget.has_many_states or not may_interpret)
+        history = SearchHistory(has_many_states=self.request.tactics.history.has_many_states or not may_interpret)
         # It needs at least the reductions of the user's question.
-        if is_widened(model) or (self.request.policy.may_use_hulls and self.request.tactics.budget.has_many_zones):
-            budget = replace(self.request.tactics.budget.for_further_search(), has_many_states=budget.has_many_states)
-        question = question.with_tactics(budget=budget).with_listener(on_progress=self.request.listener.on_progress)
+        if is_widened(model) or (self.request.policy.may_use_hulls and self.request.tactics.history.has_many_zones):
+            history = replace(
+                self.request.tactics.history.for_further_search(), has_many_states=history.has_many_states
+            )
+        question = question.with_tactics(history=history).with_listener(on_progress=self.request.listener.on_progress)
         return search(self.ask, question)
 
 

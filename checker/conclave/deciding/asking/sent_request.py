@@ -11,7 +11,7 @@ from conclave.language.data.sizes import size_overrides
 from conclave.language.data.variant import SIZES, VARIANT, variant_of
 from conclave.language.model import Model
 from conclave.loading.find_model import files_read, find_model, models_in_file
-from conclave.semantics.requests.forecast import Budget
+from conclave.semantics.requests.forecast import SearchHistory
 from conclave.semantics.requests.parts import CheckQuestion
 from conclave.semantics.requests.request import Request
 
@@ -30,7 +30,7 @@ class SentRequest:
 
         self._question = {name: value for name, value in vars(request.question).items() if value is not model}
         self._policy = request.policy
-        self._tactics = replace(request.tactics, budget=Budget())
+        self._tactics = replace(request.tactics, history=SearchHistory())
         self._seconds = request.deadline.remaining
 
     def load(self, memory: int) -> Request:

@@ -1,4 +1,4 @@
-"""Work outside the user's question, which yields values. Only ``supervisor.py`` decides where and when it runs."""
+"""Work outside the user's question, which yields values. Only ``runner.py`` decides where and when it runs."""
 
 import time
 from collections.abc import Callable, Iterator, Sequence
@@ -11,7 +11,7 @@ from typing import Any, NamedTuple
 
 from conclave.base.channel import Channel
 from conclave.base.coroutine import Coroutine, Send
-from conclave.base.deadline import Deadline, GaveUp, deadline_scope, on_each_poll, uninterrupted
+from conclave.base.deadline import Deadline, GaveUp, on_each_poll, under_deadline, uninterrupted
 from conclave.base.errors import ConclaveError
 from conclave.base.stack import call_on_large_stack
 from conclave.base.work import Tally, tallying
@@ -36,7 +36,7 @@ class Message(NamedTuple):
 
 
 class Task:
-    """Brings back each value of ``work``, with its entries of the log. It begins paused, and without a runner.
+    """Brings back each value of ``work``, with its entries of the log. It begins paused, and without a worker.
 
     entry: its row in the log, if it is discarded before its end.
     model: a copy of it replays the runs in the values.
@@ -46,7 +46,7 @@ class Task:
         self._entry = entry
         self._work = work
         self._model = model
-        self.runner: Worker | Coroutine | None = None
+        self.worker: Worker | Coroutine | None = None
         self._tally = Tally()
         self._reported_work = 0.0
         self.messages: list[Message] = []
@@ -60,7 +60,7 @@ class Task:
 
     @property
     def is_alive(self) -> bool:
-        return self.runner is not None and not self.runner.is_finished
+        return self.worker is not None and not self.worker.is_finished
 
     @property
     def spent(self) -> float:
@@ -74,26 +74,26 @@ class Task:
             # The deadlines and limits of a search that is under way are context variables.
             Context().run(send_values, self._entry.question, self._work, Tally(), self.tells_work, channel.send)
 
-        self.runner = Worker(self._entry.question, serve, is_scheduled=True)
+        self.worker = Worker(self._entry.question, serve, is_scheduled=True)
 
     def run_here(self) -> None:
         self._tally = Tally()
         serve = partial(send_values, self._entry.question, self._work, self._tally, False)
-        self.runner = Coroutine(self._entry.question, serve)
+        self.worker = Coroutine(self._entry.question, serve)
 
     def set_paused(self, is_paused: bool) -> None:
         if not is_paused and self.started is None:
             self.started = time.perf_counter()
-        if isinstance(self.runner, Worker):
-            self.runner.set_paused(is_paused)
+        if isinstance(self.worker, Worker):
+            self.worker.set_paused(is_paused)
         self.is_paused = is_paused
 
     def collect(self) -> list[Any]:
         """Return the values so far. Call it now and then, since a full channel stops a worker."""
-        if self.runner is not None:
+        if self.worker is not None:
             # Work that the check needs is repeated, and meets the same exception.
             with uninterrupted(), suppress(GaveUp, ConclaveError):
-                for message in self.runner.messages():
+                for message in self.worker.messages():
                     self.take(message)
         # An ending may interrupt the replay of a value, which then waits for the next call.
         with suppress(GaveUp, ConclaveError):
@@ -109,27 +109,27 @@ class Task:
         if message.number == len(self.messages):
             self.messages.append(message)
             for entry in message.entries:
-                record(replace(entry, is_in_background=True))
+                record(replace(entry, is_in_worker=True))
         if message.work == inf:
             self.stop()
 
     def stop(self) -> None:
-        if self.runner is not None:
-            self.runner.stop()
+        if self.worker is not None:
+            self.worker.stop()
 
     def discard(self) -> None:
         """Stop the work, and log the time that it has spent in vain."""
-        runner = self.runner
-        if runner is not None and not runner.is_finished and self.started is not None:
-            measured = runner.seconds if isinstance(runner, Coroutine) else runner.processor_seconds
+        worker = self.worker
+        if worker is not None and not worker.is_finished and self.started is not None:
+            measured = worker.seconds if isinstance(worker, Coroutine) else worker.processor_seconds
             seconds = measured or time.perf_counter() - self.started
-            record(replace(self._entry, seconds=seconds, answer="not used", is_in_background=True))
+            record(replace(self._entry, seconds=seconds, answer="not used", is_in_worker=True))
         self.stop()
 
     def evict(self) -> None:
-        """Free the memory of its runner. Another runner can take over."""
+        """Free the memory of its worker. Another worker can take over."""
         self.discard()
-        self.runner = None
+        self.worker = None
 
 
 def send_values(name: str, work: Callable[[], Iterator[object]], tally: Tally, tells_work: bool, send: Send) -> None:
@@ -149,16 +149,16 @@ def send_values(name: str, work: Callable[[], Iterator[object]], tally: Tally, t
         send(Message(inf))
 
     polls = on_each_poll(tell_work) if tells_work else nullcontext()
-    with recording() as entries, reusing_systems(), asking(name), tallying(tally), deadline_scope(Deadline()), polls:
+    with recording() as entries, reusing_systems(), asking(name), tallying(tally), under_deadline(Deadline()), polls:
         call_on_large_stack(send_all)
 
 
 def advance(tasks: Sequence[Task]) -> None:
     """Give each coroutine a turn, wait briefly for the workers, and collect. Raises like ``check_deadlines``."""
-    coroutines = [task.runner for task in tasks if isinstance(task.runner, Coroutine)]
+    coroutines = [task.worker for task in tasks if isinstance(task.worker, Coroutine)]
     for coroutine in coroutines:
         coroutine.take_turn()
     if not coroutines:
-        wait_for_message(task.runner for task in tasks if isinstance(task.runner, Worker))
+        wait_for_message(task.worker for task in tasks if isinstance(task.worker, Worker))
     for task in tasks:
         task.collect()

@@ -5,7 +5,7 @@ from dataclasses import replace
 
 from conclave.base.deadline import Cause, Deadline, GaveUp, OutOfTime
 from conclave.base.stopwatch import COMPILATION, REDUCTIONS, seconds_in
-from conclave.deciding.asking.supervisor import stated_memory
+from conclave.deciding.asking.runner import stated_memory
 from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.semantics.requests.memory_limit import memory_remedy
@@ -108,7 +108,7 @@ def describe_preparation(request: Request) -> str:
     elapsed = request.deadline.elapsed
     if not request.deadline.is_over or not request.question.is_single or request.question.is_follow_up:
         return ""
-    outgrown = {"searches with sizes that were too small": request.tactics.budget.outgrown_seconds}
+    outgrown = {"searches with sizes that were too small": request.tactics.history.outgrown_seconds}
     for parts in (outgrown, {name: seconds_in(name) for name in (COMPILATION, REDUCTIONS)}):
         if sum(parts.values()) > max(elapsed / 2, _LEAST_BLAMED_SECONDS):
             name = max(parts, key=parts.__getitem__)

@@ -4,7 +4,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import NamedTuple
 
-from conclave.deciding.asking.background import Key, key_of
+from conclave.deciding.asking.ahead import Key, key_of
 from conclave.language.data.sizes import size_overrides
 from conclave.language.model import Model
 from conclave.semantics.results.safeguards import Safeguard

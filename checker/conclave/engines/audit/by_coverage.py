@@ -177,7 +177,7 @@ class _SearchAudit:
         transitions = successors(self._step, words, self._native.fanout, self._kinds.ctypes.data)
         if transitions is None:
             assert self._system.reduction, "a complete search has met no model error"
-            return False  # a link is full in a state between two eager steps
+            return False  # a link is full in a state between two confluent steps
 
         system = self._system
         is_at_horizon = False

@@ -10,7 +10,7 @@ from typing import Any
 
 import z3
 
-from conclave.base.deadline import GaveUp, OutOfTime, deadline_scope
+from conclave.base.deadline import GaveUp, OutOfTime, under_deadline
 from conclave.base.work import SOLVER_QUERY, SOLVER_STEP, count_until_spent, is_metered, is_work_spent, spend
 from conclave.engines.bdd.obligations import CONSECUTION_PREFIX
 from conclave.engines.bdd.simulation import SIMULATION_PREFIX
@@ -49,7 +49,7 @@ def discharge(
         threads = 1
     try:
         # The tactic takes no parameters.
-        with global_parameter("tactic.blast_term_ite.max_inflation", MAX_INFLATION), deadline_scope(limits):
+        with global_parameter("tactic.blast_term_ite.max_inflation", MAX_INFLATION), under_deadline(limits):
             contexts = [new_context() for _ in range(min(threads, MAX_THREADS, len(obligations)))]
             caller = copy_context()  # it has the allowances, and the session of Z3
             stoppable(lambda: caller.run(work.process, contexts), lambda: work.stop(contexts))

@@ -19,7 +19,7 @@ from typing import Any
 
 from oxidd.bcdd import BCDDFunction as Bdd
 
-from conclave.base.deadline import GaveUp, check_deadlines, deadline_scope
+from conclave.base.deadline import GaveUp, check_deadlines, under_deadline
 from conclave.base.waiting import iterate_in_thread
 from conclave.base.work import DIAGRAM_NODE, Allowance, count_until_spent, spend, spending
 from conclave.engines.bdd.diagrams import BYTES_PER_NODE
@@ -377,7 +377,7 @@ class BddProver:
         results: list[Proved | Refuted] = []
         allowance = Allowance(PROBE_ALLOWANCE, "the search for a full link")
         try:
-            with spending(allowance) as deadline, deadline_scope(deadline):
+            with spending(allowance) as deadline, under_deadline(deadline):
                 while not results and self._undecided(task):
                     results += iterate_in_thread(self._run_slice(task))
         except GaveUp:

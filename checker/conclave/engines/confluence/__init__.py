@@ -2,8 +2,8 @@
 
 Nothing is declared. Each reduction is proved with BDDs for the model at hand, before the search starts:
 
-* ``conditions.py`` finds *eager* steps, which commute with all others. The search takes them without storing the state
-  before them. Start here.
+* ``conditions.py`` finds *confluent* steps, which commute with all others. The search takes them without storing the
+  state before them. Start here.
 * ``stubborn_sets.py`` finds *partial* states, from which the search takes only the steps of one process.
 * ``dead_variables.py`` finds the variables that may be reset.
 
@@ -12,7 +12,7 @@ other reductions. The proofs compare steps (``commutation.py``), which are BDDs 
 variables of ``variables.py``, within the invariant of ``invariant.py``. ``timing.py`` keeps timeouts out of them.
 
 ``reduction.py`` is the entry point. It returns the ``Reduction`` of a ``TransitionSystem``, which
-``semantics/native/eager.py`` compiles.
+``semantics/native/confluent.py`` compiles.
 
 ``ignored_messages.py`` is a smaller proof on the same diagrams. The explorer uses it for models with durations.
 ``orders.py`` makes its conditions independent of saturated gaps.

@@ -15,8 +15,8 @@ one kind by 1. That holds for links of any length:
 2. A shift is possible only if no counter of its kind is 0. The proof asks that of the scalars and of some heads, and
    not of the messages behind them. It thus considers every real shift, and some more.
 3. More shifts only make the proof harder. The invariant must be closed under them, which ``shifts`` arranges for one
-   arbitrary message of each link. The condition of an eager step or a stubborn set must stay true under them, and they
-   must enable no step of a stubborn set. No condition relies on a shift taking place.
+   arbitrary message of each link. The condition of a confluent step or a stubborn set must stay true under them, and
+   they must enable no step of a stubborn set. No condition relies on a shift taking place.
 
 A stale message may thus hold back normalization from any place in a link. Receiving it early can only lower the other
 counters sooner, which by (1) disables nothing.

@@ -153,7 +153,7 @@ class AbstractSystem:
         for k, (instance, step) in enumerate(zip(self.instances, steps, strict=True)):
             rule = system.rules[instance.rule]
             if rule.delays_timeouts and rule.network is None:
-                # A timeout may expire beside a step that changes nothing, which so must not be eager (``DropsBeside``).
+                # A timeout may expire beside a step that changes nothing, which so is not confluent (``DropsBeside``).
                 sends = sending(system.terms, system.model, instance)
                 prevents_halt[k] = step.succeeds & (abstraction.truth(sends) | self._changes_variable(step))
                 # A cell that is only written still decides whether that write is a change.
@@ -182,12 +182,12 @@ class AbstractSystem:
         return reduce(or_, changes, variables.false)
 
     def _possible_steps(self, steps: Sequence[AbstractStep]) -> dict[int, AbstractStep]:
-        """Return the steps with which an eager one has to commute, and note from which links each must receive."""
+        """Return the steps with which a confluent one has to commute, and note from which links each must receive."""
         possible = {}
         for k, step in self._without_waiting(steps):
             links = self.variables.links
             step.heads = frozenset(cell for cell in step.links if step.succeeds.imp(links[cell].has_head).valid())
-            # A step that can only fail stays, since an eager one may hide its error (``OnlyFails``).
+            # A step that can only fail stays, since a confluent one may hide its error (``OnlyFails``).
             if (self.invariant.about(step.reads, step.heads) & (step.succeeds | step.fails)).satisfiable():
                 possible[k] = step
         return possible
@@ -204,7 +204,7 @@ class AbstractSystem:
         return local
 
     def _without_waiting(self, steps: Sequence[AbstractStep]) -> Iterator[tuple[int, AbstractStep]]:
-        """Leave out the timeouts that are never enabled beside an eager step; see ``timing.py``."""
+        """Leave out the timeouts that are never enabled beside a confluent step; see ``timing.py``."""
         return ((k, step) for k, step in enumerate(steps) if not waits_for_others(self.system, self.instances[k]))
 
     def scalars_read(self, step: AbstractStep) -> set[int]:

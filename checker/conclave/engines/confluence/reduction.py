@@ -1,4 +1,4 @@
-"""Collects the eager steps, dead cells and stubborn sets of a system, as plain data."""
+"""Collects the confluent steps, dead cells and stubborn sets of a system, as plain data."""
 
 from collections import defaultdict
 from collections.abc import Collection, Container, Iterator, Sequence
@@ -8,7 +8,7 @@ from itertools import groupby
 from oxidd.bcdd import BCDDFunction as Bdd
 
 from conclave.engines.confluence.commutation import AbstractSystem
-from conclave.engines.confluence.conditions import eager_condition
+from conclave.engines.confluence.conditions import confluent_condition
 from conclave.engines.confluence.stubborn_sets import StubbornSet
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.interpreter.horizon import HORIZONS
@@ -28,11 +28,11 @@ def find_reduction(
     observed: Sequence[Expr],
     open_links: Collection[int],
     memory: int,
-    never_eager: Container[str] = (),
+    never_confluent: Container[str] = (),
 ) -> Iterator[Reduction | None]:
     """Yield a reduction of which any part may be used. The arguments are those of ``AbstractSystem``.
 
-    never_eager: the rules whose steps have to be transitions of the reduced graph.
+    never_confluent: the rules whose steps have to be transitions of the reduced graph.
 
     None comes first if the proof turns out to be costly, so that the caller may do without it.
     Raises ``Unsupported``, and ``MemoryError`` if the BDDs grow too large.
@@ -52,22 +52,22 @@ def find_reduction(
             is_costly = True
             yield
 
-    def may_be_eager(k: int) -> bool:
+    def may_be_confluent(k: int) -> bool:
         instance = instances[k]
         is_unordered = instance.message_code is not None  # the slots of such a link keep changing places
-        if is_unordered or system.rules[instance.rule].name in never_eager:
+        if is_unordered or system.rules[instance.rule].name in never_confluent:
             return False
         return abstract.is_driving(k) and k in abstract.prevents_halt
 
-    candidates = filter(may_be_eager, abstract.steps)
-    eager: dict[int, Bdd] = {}
+    candidates = filter(may_be_confluent, abstract.steps)
+    confluent: dict[int, Bdd] = {}
     for _, steps in groupby(candidates, lambda k: instances[k].rule):
         with suppress(MemoryError):  # a rule is reduced for all nodes or for none, which keeps the symmetry
             conditions = {}
             for k in steps:
                 yield from pause_once_if_costly()
-                conditions[k] = eager_condition(abstract, k)
-            eager |= {k: condition for k, condition in conditions.items() if condition.satisfiable()}
+                conditions[k] = confluent_condition(abstract, k)
+            confluent |= {k: condition for k, condition in conditions.items() if condition.satisfiable()}
 
     stubborn: dict[int, Bdd] = {}
     processes = [] if timing_of(system.model).waits_for_halts else sorted(abstract.local_cells.keys() - {SHARED})
@@ -83,12 +83,12 @@ def find_reduction(
 
     def may_hold_initially(k: int) -> bool:
         step = abstract.steps[k]
-        return (abstract.initial.about(step.reads) & step.succeeds & eager[k]).satisfiable()
+        return (abstract.initial.about(step.reads) & step.succeeds & confluent[k]).satisfiable()
 
     decisions = abstract.variables.decisions
     yield Reduction(
-        {k: decisions(condition) for k, condition in eager.items()},
+        {k: decisions(condition) for k, condition in confluent.items()},
         [(decisions(states), values) for states, values in resets.items()],
-        frozenset(filter(may_hold_initially, eager)),
+        frozenset(filter(may_hold_initially, confluent)),
         {process: decisions(condition) for process, condition in stubborn.items() if condition.satisfiable()},
     )

@@ -13,7 +13,7 @@ of these links. It is the greatest one for which the following hold in every sta
 A stored state in which the condition of some process holds is *partial*. Let a run w lead from a partial state to a
 violation, a model error, or a state in which runs may end. If w has a step of the process, then by (1) its first one
 can be moved to the front, and a shorter run leads there from a successor. If w has none, append a key step and move
-that to the front: a run as long as w leads from a successor to a violation. Eager steps make no run longer. So the
+that to the front: a run as long as w leads from a successor to a violation. Confluent steps make no run longer. So the
 search finds all of these, **unless partial states form a cycle**, which is checked on the finished graph. Likewise, if
 runs of any length start in a state, they do in a successor, so an acyclic graph shows that all runs are finite.
 (A. Valmari, *Stubborn Sets for Reduced State Space Generation*, LNCS 483, 1991; these are his weak stubborn sets.)

@@ -1,9 +1,9 @@
 """Keeps the timing of ``@timeout`` out of the proof, in which it would make every step depend on every other.
 
 Two kinds of timeouts depend on the whole state (``semantics/interpreter/timed_steps.py``). Neither is ever enabled
-beside an eager step, so no step has to commute with them:
+beside a confluent step, so no step has to commute with them:
 
-* A timeout expires *on time* only at a halt. A step is eager only where it has an effect that keeps the model from
+* A timeout expires *on time* only at a halt. A step is confluent only where it has an effect that keeps the model from
   halting. Dropping messages is no such effect, and neither is sending on a monotonic network.
 * It expires *together* with another only at a node that is due. All conditions demand that no node is due. Other steps
   make no node due, so the proof leaves these flags out.

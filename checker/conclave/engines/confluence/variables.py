@@ -46,7 +46,7 @@ _TIMING = SHARED - 1
 """Owns the flags of ``timing.py``, so that no other condition comes to depend on them."""
 
 _MAX_DECISIONS = 500_000
-"""A node may become two decisions, one for its complement; ``semantics/native/eager.py`` has 20 bits for them."""
+"""A node may become two decisions, one for its complement; ``semantics/native/confluent.py`` has 20 bits for them."""
 _MAX_SUBSTITUTED = 64
 """Nodes of a value that is substituted directly."""
 _MAX_RELATION = 300_000

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from conclave.base.thresholds import has_low_thresholds
-from conclave.semantics.requests.forecast import SLOWDOWN, Budget
+from conclave.semantics.requests.forecast import SLOWDOWN, SearchHistory
 
 if TYPE_CHECKING:
     from conclave.engines.search.search import SearchDriver
@@ -25,10 +25,12 @@ _MIN_DELAY = 0.8
 class BackgroundCompile:
     """Starts the optimizing compiler in a subprocess and switches the search to its code."""
 
-    def __init__(self, native: NativeSystem, search: SearchDriver, budget: Budget, shares_cores: bool = False) -> None:
+    def __init__(
+        self, native: NativeSystem, search: SearchDriver, history: SearchHistory, shares_cores: bool = False
+    ) -> None:
         self._native = native
         self._search = search
-        self._budget = budget
+        self._history = history
         factor = _DELAY_IF_SHARING if shares_cores else _DELAY_IF_ALONE
         self._delay = max(_MIN_DELAY, factor * native.optimization_seconds)
         self._compilation: SubprocessJitModule | None = None
@@ -40,8 +42,8 @@ class BackgroundCompile:
 
         if self._compilation is None:
             cost = SLOWDOWN * self._native.optimization_seconds
-            if has_low_thresholds() or (seconds >= self._delay and cost <= self._budget.credit):
-                self._budget.spent += cost
+            if has_low_thresholds() or (seconds >= self._delay and cost <= self._history.credit):
+                self._history.spent += cost
                 self._compilation = self._native.compile_optimized()
         elif self._compilation.is_ready:
             self._native.switch_to(self._compilation)

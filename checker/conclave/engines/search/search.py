@@ -26,7 +26,7 @@ if TYPE_CHECKING:
 class NoConcreteRun(InternalError):
     """A path of representatives, or one without ignored messages, cannot be made a run of the model.
 
-    With eager steps that is no bug: where they end may depend on their order, and so on the names of the nodes, if
+    With confluent steps that is no bug: where they end may depend on their order, and so on the names of the nodes, if
     they form a cycle or one is a model error. Nor is it if the ignored messages cannot be put back.
     """
 

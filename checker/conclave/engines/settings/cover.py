@@ -18,7 +18,7 @@ from random import Random
 import numpy as np
 from numpy.typing import NDArray
 
-from conclave.base.deadline import Cause, Deadline, GaveUp, OutOfTime, check_deadlines, deadline_scope, interruptible
+from conclave.base.deadline import Cause, Deadline, GaveUp, OutOfTime, check_deadlines, interruptible, under_deadline
 from conclave.base.errors import InternalError
 from conclave.base.thresholds import threshold
 from conclave.engines.settings.confirmation import Region, existing_point
@@ -222,7 +222,7 @@ class Cover:
         """Ask the oracle, and record its answer."""
         turn = Deadline(self._seconds_of_a_search)
         try:
-            with deadline_scope(turn):
+            with under_deadline(turn):
                 part = self.oracle.decide(point, self.domain)
         except OutOfTime:
             if not turn.is_over:

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 
-from conclave.base.deadline import Deadline, OutOfTime, deadline_scope
+from conclave.base.deadline import Deadline, OutOfTime, under_deadline
 from conclave.engines.settings.confirmation import in_any, in_none
 from conclave.engines.settings.cover import NOT_SAFE, Cover
 from conclave.engines.settings.formula import Condition, Cube, complexity, fewest_faces, is_covered
@@ -55,7 +55,7 @@ def summarize(cover: Cover, seconds: float | None = None) -> Summary:
 
 @contextmanager
 def _optional(deadline: Deadline) -> Iterator[None]:
-    with suppress(OutOfTime), deadline_scope(deadline):
+    with suppress(OutOfTime), under_deadline(deadline):
         yield
 
 

@@ -5,7 +5,7 @@ from dataclasses import dataclass
 
 import z3
 
-from conclave.base.deadline import Deadline, GaveUp, Interrupted, OutOfMemory, OutOfTime, deadline_scope
+from conclave.base.deadline import Deadline, GaveUp, Interrupted, OutOfMemory, OutOfTime, under_deadline
 from conclave.base.work import is_work_spent
 from conclave.engines.smt.numbers import Term
 from conclave.engines.smt.solvers import check
@@ -67,7 +67,7 @@ class Limits(Deadline):
         solver.set("max_memory", NO_LIMIT if self.memory is None else self.memory)
 
         try:
-            with deadline_scope(self):
+            with under_deadline(self):
                 result = check(solver, *assumptions)
         except z3.Z3Exception as error:
             raise self.exception_for(str(error)) from None

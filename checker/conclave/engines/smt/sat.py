@@ -11,7 +11,7 @@ from typing import Any, ClassVar
 import z3
 from z3 import z3core
 
-from conclave.base.deadline import check_deadlines, deadline_scope, uninterrupted
+from conclave.base.deadline import check_deadlines, under_deadline, uninterrupted
 from conclave.base.work import SAT_CALL, SAT_CLAUSE, SAT_CONFLICT, spend
 from conclave.base.worker import FreshWorker
 from conclave.engines.smt.circuit import FALSE, TRUE, Circuit, Literal
@@ -119,7 +119,7 @@ class CadicalSolver(SatSolver):
 
     def is_sat(self, assumptions: Sequence[int]) -> bool:
         spent = 0
-        with deadline_scope(self.limits):
+        with under_deadline(self.limits):
             while True:
                 check_deadlines()
                 if spent >= self.max_conflicts:

@@ -9,7 +9,7 @@ from importlib.util import find_spec
 
 import z3
 
-from conclave.base.deadline import GaveUp, deadline_scope
+from conclave.base.deadline import GaveUp, under_deadline
 from conclave.base.numerals import plural
 from conclave.base.worker import FreshWorker
 from conclave.engines.smt.external_solvers import serve_cvc5
@@ -96,7 +96,7 @@ class ProofScript:
             return f"{proved}; cvc5 is not installed"
 
         try:
-            with deadline_scope(limits), FreshWorker("cvc5", serve_cvc5) as cvc5:
+            with under_deadline(limits), FreshWorker("cvc5", serve_cvc5) as cvc5:
                 for obligation in self.obligations:
                     query = "\n".join([*self.preamble, *obligation.assertions, "(check-sat)"])
                     for options in attempts:

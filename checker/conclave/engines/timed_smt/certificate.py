@@ -7,7 +7,7 @@ list the locations. The verifier reads only the invariant, and derives the oblig
 import re
 from importlib.util import find_spec
 
-from conclave.base.deadline import GaveUp, deadline_scope
+from conclave.base.deadline import GaveUp, under_deadline
 from conclave.base.numerals import plural
 from conclave.base.worker import FreshWorker
 from conclave.engines.smt.certificate import CertificateSubject, header
@@ -47,7 +47,7 @@ def verify(text: str, encoding: TimedEncoding, violation: Term, limits: Limits) 
     if _layout(encoding) not in lines:
         raise Refused("its locations do not have the variables of this model")
     proof = ZoneProof(encoding, violation, _parse_invariant(lines))
-    with deadline_scope(limits):
+    with under_deadline(limits):
         proof.prove(limits)
         solvers = _confirm_with_cvc5(proof, limits)
     horizon = encoding.now.system.horizon if proof.invariant.reaches_horizon else ()

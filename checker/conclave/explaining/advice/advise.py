@@ -4,12 +4,12 @@ from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import replace
 
-from conclave.base.deadline import Cause, OutOfTime, deadline_scope
+from conclave.base.deadline import Cause, OutOfTime, under_deadline
 from conclave.base.errors import ConclaveError
 from conclave.base.work import Allowance, spending
 from conclave.deciding import budgets
 from conclave.deciding.asking.extras import with_overtime
-from conclave.deciding.asking.supervisor import Supervisor
+from conclave.deciding.asking.runner import Runner
 from conclave.explaining.advice import settings, terms, timing
 from conclave.explaining.advice.suggestion import Suggestion
 from conclave.explaining.advice.trials import AdviceTrial, run_trials
@@ -35,15 +35,15 @@ def advise(request: Request, result: Run) -> list[str]:
     work = budgets.TIMED_TRIAL_WORK if timing_of(result.model).has_durations else budgets.TRIAL_WORK
     if not work or result.interrupted:
         return []
-    supervisor = Supervisor.of(request)
+    runner = Runner.of(request)
     deadline = with_overtime(request.deadline)
-    with deadline_scope(deadline):
-        trials = list(_trials(request.with_resources(memory=supervisor.search_memory), result))
+    with under_deadline(deadline):
+        trials = list(_trials(request.with_resources(memory=runner.search_memory), result))
     for trial in trials:
         trial.work = work * budgets.FULL_TRIALS / max(len(trials), budgets.FULL_TRIALS)
 
-    with supervisor.supervising():
-        outcomes = run_trials(trials, deadline, supervisor)
+    with runner.in_charge():
+        outcomes = run_trials(trials, deadline, runner)
     return [in_words([one]) for one in outcomes]
 
 
@@ -65,7 +65,7 @@ def _trials(request: Request, result: Run) -> Iterator[AdviceTrial]:
         for verdict in failures:
             assert verdict.trace is not None
             # The model may fail off the counterexample.
-            with suppress(ConclaveError, OutOfTime), spending(allowance) as deadline, deadline_scope(deadline):
+            with suppress(ConclaveError, OutOfTime), spending(allowance) as deadline, under_deadline(deadline):
                 made += [(suggestion, verdict) for suggestion in suggest(result, verdict, verdict.trace)]
         if made:
             yield AdviceTrial(sized, made[0][0], [*{verdict.property: verdict for _, verdict in made}.values()])

@@ -1,4 +1,4 @@
-"""Checks the models that suggestions describe, as tasks of the supervisor.
+"""Checks the models that suggestions describe, as tasks of the runner.
 
 A trial has all the faults that the user asked for. It drops its suggestion unless a property then holds, and also if
 one holds vacuously: such a change passes the check by leaving it nothing to test.
@@ -15,7 +15,7 @@ from conclave.base.work import Allowance, spending
 from conclave.checking.run_engine import run_engine
 from conclave.deciding import budgets
 from conclave.deciding.asking.log import recording
-from conclave.deciding.asking.supervisor import Supervisor
+from conclave.deciding.asking.runner import Runner
 from conclave.deciding.questions import FIRST_BUDGET
 from conclave.explaining.advice.suggestion import Suggestion
 from conclave.explaining.shrinking.changes import Change
@@ -110,14 +110,14 @@ def _differences(model: Model, other: Model) -> dict[str, int]:
     return {name: other.parameters[name] for name in shared if other.parameters[name] != model.parameters[name]}
 
 
-def run_trials(trials: Sequence[AdviceTrial], deadline: Deadline, supervisor: Supervisor) -> list[TrialResult]:
+def run_trials(trials: Sequence[AdviceTrial], deadline: Deadline, runner: Runner) -> list[TrialResult]:
     """Return the results that arrive by the deadline. The cores go to the trials in turn."""
-    tasks = [supervisor.task(trial.run, trial.request.model) for trial in trials]
+    tasks = [runner.task(trial.run, trial.request.model) for trial in trials]
     results: list[TrialResult] = []
     with recording():  # their searches are no questions of the plan
         with suppress(GaveUp), interruptible(deadline):
-            supervisor.finish(tasks)
+            runner.finish(tasks)
         for task in tasks:
-            supervisor.release(task)
+            runner.release(task)
             results += task.values
     return results

@@ -142,7 +142,7 @@ def _value(function: Callable[[Any], Any], model: Model, state: State) -> Any:
     model.load(state)
     try:
         with instrumentation(type(model)).applied():
-            value = _settled(function(model))
+            value = _evaluated(function(model))
         if len(sent) > count or model.dump() != tuple(state):
             effect = "sends a message" if len(sent) > count else "changes the state"
             raise _NoValue(f"it {effect}: an expression may only read the state")
@@ -152,7 +152,7 @@ def _value(function: Callable[[Any], Any], model: Model, state: State) -> Any:
         model.load(current)
 
 
-def _settled(value: Any) -> Any:
+def _evaluated(value: Any) -> Any:
     """Return a value that no longer reads the model's state. Raise ``_NoValue`` for what is no data."""
     if type(value) in _ATOMS:
         return value
@@ -171,11 +171,11 @@ def _settled(value: Any) -> Any:
     if isinstance(value, View | str | Enum):
         return value
     if isinstance(value, Mapping):
-        return {key: _settled(part) for key, part in value.items()}
+        return {key: _evaluated(part) for key, part in value.items()}
     if type(value) in (tuple, set, frozenset):
-        return type(value)(map(_settled, value))
+        return type(value)(map(_evaluated, value))
     if hasattr(type(value), "__iter__") and not isinstance(value, tuple | range):
-        return list(map(_settled, value))
+        return list(map(_evaluated, value))
     return value
 
 

@@ -3,7 +3,7 @@
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 
-from conclave.base.deadline import GaveUp, deadline_scope
+from conclave.base.deadline import GaveUp, under_deadline
 from conclave.base.extras import extra
 from conclave.base.work import (
     EXAMINED_LINE,
@@ -50,7 +50,7 @@ class Effort:
             suppress(GaveUp, MemoryError, *expected),
             unmetered(),
             spending(self._allowance) as deadline,
-            deadline_scope(deadline),
+            under_deadline(deadline),
             _without_live_steps(),
             Replayer.of(self._model).speculation(),
         ):

@@ -9,7 +9,7 @@ from dataclasses import replace
 
 import numpy as np
 
-from conclave.base.deadline import GaveUp, deadline_scope
+from conclave.base.deadline import GaveUp, under_deadline
 from conclave.base.work import Allowance, spending, unmetered
 from conclave.deciding import budgets
 from conclave.deciding.time_method import Drift, time_method
@@ -48,7 +48,7 @@ def lasts_with_any_durations(trace: Trace, name: str) -> bool:
         return False
 
     allowance = Allowance(budgets.LASTING_LOOP_WORK, "the search from the loop")
-    with suppress(GaveUp, MemoryError, Undecided), unmetered(), spending(allowance) as end, deadline_scope(end):
+    with suppress(GaveUp, MemoryError, Undecided), unmetered(), spending(allowance) as end, under_deadline(end):
         automaton = Automaton(compile_for_search(request.about(control_copy(model)), []))
         formulas = StateFormulas(automaton.control, automaton.control.terms)
         goals, must_last = _goals(model, name)

@@ -99,7 +99,7 @@ class TimedRun:
     def tie_facts(self, trials: Counterfactual) -> list[Fact]:
         together = "at most one latency apart" if self._clock.latency else "in the same instant"
         for first, second in self._ties():
-            if not trials.is_eagerly_stuck:  # there, each expiry is heard of before the next
+            if not trials.is_stuck_at_earliest:  # there, each expiry is heard of before the next
                 return [Fact.of(self._trace, FactForm.TIE, first=first.step, second=second.step, together=together)]
         return []
 

@@ -1,6 +1,6 @@
 """Lets a changed run go on without faults, to see whether it gets to the goal that its counterexample misses.
 
-There are two schedules. In the *eager* one, messages arrive at once and timers expire as soon as they may. If that
+There are two schedules. In the *earliest* one, messages arrive at once and timers expire as soon as they may. If that
 alone leads from a loop to the goal, it cannot test a cause, and the steps of the loop are repeated in its place.
 """
 
@@ -56,7 +56,7 @@ def is_scheduled(rule: Rule) -> bool:
     return rule.kind is not RuleKind.FAULT and (rule.is_fair or rule.expiry is not None or rule.timing is not Pace.LATE)
 
 
-def eager_schedule(model: Model) -> Schedule:
+def earliest_schedule(model: Model) -> Schedule:
     """In a round, each step is taken at most once, so that none starves another. Then time passes."""
     ticks = [rule for rule in model.rules if rule.timing is Pace.TICK and is_scheduled(rule)]
     rules = [rule for rule in model.rules if rule.timing is not Pace.TICK and is_scheduled(rule)]

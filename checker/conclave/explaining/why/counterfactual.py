@@ -18,7 +18,7 @@ from conclave.base.work import TRIAL_STEP, spend
 from conclave.diagnosing.recording.cells import StatePath
 from conclave.explaining.why.arrows import Arrow
 from conclave.explaining.why.causality import link_of
-from conclave.explaining.why.continuation import Goal, Schedule, attains, eager_schedule, loop_schedule
+from conclave.explaining.why.continuation import Goal, Schedule, attains, earliest_schedule, loop_schedule
 from conclave.explaining.why.rerun import RunExtension, RunPoint
 from conclave.language.data.counters import normal_form, reset_dead_counters
 from conclave.language.data.types import Plain
@@ -117,14 +117,14 @@ class Counterfactual:
         return Goal(self.trace, self.prop)
 
     @cached_property
-    def is_eagerly_stuck(self) -> bool:
-        """Whether the trace misses its goal even if it goes on with the eager schedule."""
-        return not self.attains_goal(self.rerun_from(self.goal.loop[0]), eager_schedule(self.trace.model))
+    def is_stuck_at_earliest(self) -> bool:
+        """Whether the trace misses its goal even if it goes on with the earliest schedule."""
+        return not self.attains_goal(self.rerun_from(self.goal.loop[0]), earliest_schedule(self.trace.model))
 
     @property
     def schedule(self) -> Schedule:
-        is_eager = self.trace.loop_start is None or self.is_eagerly_stuck
-        return eager_schedule(self.trace.model) if is_eager else loop_schedule(self.trace)
+        is_earliest = self.trace.loop_start is None or self.is_stuck_at_earliest
+        return earliest_schedule(self.trace.model) if is_earliest else loop_schedule(self.trace)
 
     def rerun_from(self, state: State) -> RunExtension:
         return RunExtension(self._interpreter, [RunPoint(state)], self._stored_form)

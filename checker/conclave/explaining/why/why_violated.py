@@ -130,7 +130,7 @@ class _Explainer:
             if any(map(Advisor.of(trace.model).picks_random_number, loop)):
                 return [Fact.of(trace, FactForm.SAME_NUMBERS)]
             if counterfactual.goal.tests and self.faults.wording.names_rules:
-                return [*TrialResult.of_replay(ReplayForm.EAGER, lambda: not counterfactual.is_eagerly_stuck)]
+                return [*TrialResult.of_replay(ReplayForm.EARLIEST, lambda: not counterfactual.is_stuck_at_earliest)]
         return []
 
     def explain_run(self) -> list[Statement]:

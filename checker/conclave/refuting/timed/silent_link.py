@@ -29,14 +29,14 @@ from conclave.semantics.results.verdict import Run
 def start_silent_link(check: Check) -> None:
     with suppress(ModelMistake, UsageError):
         if question := _question(check):
-            check.background.start_search(question, partial(_search_within_budget, check))
+            check.ahead.start_search(question, partial(_search_within_budget, check))
 
 
 def silent_link(check: Check) -> Iterator[Evidence]:
     try:
         with suppress(ModelMistake, UsageError):  # a model need not accept these parameters
             if question := _question(check):
-                found = check.background.search(question, partial(_search_within_budget, check))
+                found = check.ahead.search(question, partial(_search_within_budget, check))
                 yield from _refutations(check, found)
                 yield from _doubts(check, question, found)
     except GaveUp as problem:

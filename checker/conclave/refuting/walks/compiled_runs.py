@@ -9,7 +9,7 @@ from random import Random
 
 from conclave.base.errors import ModelMistake
 from conclave.deciding import budgets
-from conclave.deciding.asking.background import Job, key_of
+from conclave.deciding.asking.ahead import Job, key_of
 from conclave.deciding.asking.log import logged
 from conclave.deciding.lifted.lifting import lift_by
 from conclave.engines.search.random_walk import Walker

@@ -19,7 +19,7 @@ from random import Random
 from conclave.base.deadline import Cause
 from conclave.base.errors import ModelFault
 from conclave.deciding import budgets
-from conclave.deciding.asking.background import Background
+from conclave.deciding.asking.ahead import JobsAhead
 from conclave.deciding.asking.log import logged
 from conclave.deciding.decision import decide
 from conclave.deciding.evidence import (
@@ -94,10 +94,10 @@ class _Obstacle(Exception):
     """No walk can be taken. The message says why."""
 
 
-def look_beyond(result: Run, sample: WalksBeyond, unbounded: Unbounded, background: Background) -> Iterator[Evidence]:
+def look_beyond(result: Run, sample: WalksBeyond, unbounded: Unbounded, ahead: JobsAhead) -> Iterator[Evidence]:
     """Yield the runs beyond the horizon in which properties of the sample fail."""
     try:
-        search = _searched(result.model, sample, unbounded, background)
+        search = _searched(result.model, sample, unbounded, ahead)
     except _Obstacle as obstacle:
         yield f"no run beyond the horizon of the model was tried, since {obstacle}; check it with wider bounds, too"
         return
@@ -114,7 +114,7 @@ def look_beyond(result: Run, sample: WalksBeyond, unbounded: Unbounded, backgrou
 def walk_beyond(result: Run, names: Collection[str]) -> Run:
     """Like ``look_beyond``, for verdicts that come from no plan, and so from no unbounded copy."""
     sample = WalksBeyond(tuple(names), {}, is_brief=not has_bound(result.model))
-    return decide(result, look_beyond(result, sample, Unbounded(), Background()))
+    return decide(result, look_beyond(result, sample, Unbounded(), JobsAhead()))
 
 
 def report_on_walks(model: Model, sample: WalksBeyond) -> WalkReport | None:
@@ -139,22 +139,22 @@ def _has_compiled_runs(model: Model) -> bool:
     return has_bound(model) and not has_fine_ticks(model)
 
 
-def start_compiled_runs(model: Model, sample: WalksBeyond, background: Background) -> None:
+def start_compiled_runs(model: Model, sample: WalksBeyond, ahead: JobsAhead) -> None:
     names = [prop.name for prop in _state_properties(model, sample)]
     if names and _has_compiled_runs(model):
         from conclave.refuting.walks.compiled_runs import compiled_runs
 
-        background.start(compiled_runs(model, sample.ranges, names))
+        ahead.start(compiled_runs(model, sample.ranges, names))
 
 
-def _searched(model: Model, sample: WalksBeyond, unbounded: Unbounded, background: Background) -> _Search:
+def _searched(model: Model, sample: WalksBeyond, unbounded: Unbounded, ahead: JobsAhead) -> _Search:
     report: WalkReport | None = None
-    if background.is_available and sample.has_walks:
+    if ahead.is_available and sample.has_walks:
         walks = walks_key(model, sample)
-        if not background.has_answered(walks):  # else this process has nothing to do meanwhile
-            start_compiled_runs(model, sample, background)
+        if not ahead.has_answered(walks):  # else this process has nothing to do meanwhile
+            start_compiled_runs(model, sample, ahead)
         if not unbounded.counterexamples:  # walks that were taken ahead have not repeated them
-            report = background.answer(walks)
+            report = ahead.answer(walks)
 
     if report is not None:
         sample = sample._replace(ranges=report.ranges)
@@ -165,7 +165,7 @@ def _searched(model: Model, sample: WalksBeyond, unbounded: Unbounded, backgroun
         has_more_states = search.is_out_of_work
 
     if has_more_states:
-        search.run_compiled(background)
+        search.run_compiled(ahead)
     return search
 
 
@@ -344,7 +344,7 @@ class _Search:
                 if search.is_done:
                     return
 
-    def run_compiled(self, background: Background) -> None:
+    def run_compiled(self, ahead: JobsAhead) -> None:
         """Go on in machine code."""
         work = self._stepper.work
         names = {name for name in self._state_properties if self._safety[name].found is None}
@@ -354,7 +354,7 @@ class _Search:
         from conclave.refuting.walks.compiled_runs import compiled_runs
 
         job = compiled_runs(self._model, self.ranges, names)
-        found = background.answer(job.key)
+        found = ahead.answer(job.key)
         for name, trace in (job.work() if found is None else found).items():
             work.steps = budgets.SHORTENING_STEPS
             with suppress(OutOfWork):

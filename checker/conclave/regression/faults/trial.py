@@ -15,7 +15,7 @@ from dataclasses import dataclass, field, replace
 from enum import Enum, auto
 from typing import Any
 
-from conclave.base.scheduler import FIRST_TURN_SECONDS, TRUST, Task
+from conclave.base.scheduler import FIRST_TURN_SECONDS, TRUST, Contender
 from conclave.base.text import Text, join_clauses
 from conclave.base.worker import Worker
 from conclave.diagnosing.faults.faults import Fault
@@ -49,7 +49,7 @@ class JobState(Enum):
 
 
 @dataclass(eq=False)
-class Job(Task):
+class Job(Contender):
     """One engine on one row. ``covered`` says what it has explored, such as "120 states"."""
 
     engine: str = EXPLORER

@@ -18,7 +18,7 @@ from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import has_fine_ticks
 from conclave.regression.suites.suite import Configuration
 from conclave.semantics.interpreter.subject import Traits
-from conclave.semantics.requests.forecast import Budget
+from conclave.semantics.requests.forecast import SearchHistory
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.assumptions import Assumption, AssumptionKind
@@ -88,7 +88,7 @@ def single_check(request: Request) -> Run:
     Neither the environment nor the speed of other engines has a say in them.
     """
     single = request.with_question(is_single=True).with_options({})
-    single = single.with_tactics(widening_seconds=None, budget=Budget())
+    single = single.with_tactics(widening_seconds=None, history=SearchHistory())
     result = run_engine(single.with_resources(has_company=True), AUTO)
     result = replace(result, verdicts=tuple(map(_with_final_stall, result.verdicts)))
     if request.deadline.is_over:  # which stalls have a proof by then depends on the machine

@@ -202,7 +202,7 @@ class PruningInterpreter(Interpreter):
             first = first or self._effect(self._step(group, [k or 0 for k in group.chosen]))
             free = self._first_free_read(group, first)
             if free is None:
-                return self._settle(group, first, found)
+                return self._expand_alike(group, first, found)
             reads = frozenset()
             parts = self._split(group, free)
 
@@ -219,7 +219,7 @@ class PruningInterpreter(Interpreter):
             group.survivors.remember(self._codes, footprint, survivors)
         return None if None in reasons else all_reads
 
-    def _settle(self, group: _Group, effect: Effect, found: list[Any]) -> Footprint | None:
+    def _expand_alike(self, group: _Group, effect: Effect, found: list[Any]) -> Footprint | None:
         """Like ``_expand``, for a group whose instances all have one effect."""
         if effect.obstacle is Disabled:
             group.survivors.remember(self._codes, effect.reads, [])

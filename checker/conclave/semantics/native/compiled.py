@@ -122,7 +122,7 @@ class NativeSystem(ExecutableSystem):
     @property
     def unpruned_step(self) -> int:
         """Like ``step``, but it takes all steps where a reduction would take those of a stubborn set."""
-        return self.address("settled_step") if self.system.reduction else self.step
+        return self.address("forwarded_step") if self.system.reduction else self.step
 
     def address(self, function: str) -> int:
         return self._code.address(function)
@@ -207,7 +207,7 @@ class NativeSystem(ExecutableSystem):
         if self.gaps is None:  # else the successors decide how many transitions a step has
             weighted = [replace(step, updates={}) for step in weighted]
 
-        # Stubborn sets decide which transitions exist. Eager steps and resets only change the states.
+        # Stubborn sets decide which transitions exist. Confluent steps and resets only change the states.
         reduction = None
         if system.reduction:
             reduction = Reduction({}, (), frozenset(), system.reduction.stubborn)

@@ -56,7 +56,7 @@ class HorizonFlags:
         # A reduction may call an instance without those before it.
         reduction = system.reduction
         if reduction and any(
-            k in reduction.eager or system.process_of(system.instances[k]) != SHARED for k in horizons
+            k in reduction.confluent or system.process_of(system.instances[k]) != SHARED for k in horizons
         ):
             return
 

@@ -8,7 +8,7 @@ from collections.abc import Mapping
 from conclave.language.data.types import FifoLeaf
 from conclave.semantics.native.assembly import FunctionBuilder
 from conclave.semantics.native.changes import changed_words
-from conclave.semantics.native.eager import emit_condition
+from conclave.semantics.native.confluent import emit_condition
 from conclave.semantics.native.expressions import NativeTranslator
 from conclave.semantics.native.layout import StateLayout
 from conclave.semantics.transitions.expr import Expr, Sort, Terms

@@ -1,7 +1,7 @@
 """Emits ``reduced_step`` for a search that drops obsolete messages (``engines/confluence/ignored_messages.py``)."""
 
 from conclave.semantics.native.assembly import FunctionBuilder, ModuleBuilder, const_i64
-from conclave.semantics.native.eager import DECIDE, SETTLED_STEP
+from conclave.semantics.native.confluent import DECIDE, FORWARDED_STEP
 from conclave.semantics.native.idle import add_step_past_idle
 from conclave.semantics.native.layout import StateLayout
 from conclave.semantics.native.link_editor import LinkEditor
@@ -9,16 +9,16 @@ from conclave.semantics.transitions.system import IgnoredMessages
 
 
 def add_dropping_step(module: ModuleBuilder, layout: StateLayout) -> None:
-    """As in ``eager.py``, a function ``settle`` changes each successor in place."""
+    """As in ``confluent.py``, a function ``forward`` changes each successor in place."""
     system = layout.system
     step = "step"
     if system.puts_off_messages:
         add_step_past_idle(module, layout)
         step = "step_past_idle"
     module.define(DECIDE)
-    module.define(SETTLED_STEP.format(name="reduced_step", step=step, run=0, words=layout.words))
+    module.define(FORWARDED_STEP.format(name="reduced_step", step=step, run=0, words=layout.words))
 
-    function = FunctionBuilder(module, "internal i64 @settle(ptr %parent, ptr %state, ptr %labels, ptr %kinds)")
+    function = FunctionBuilder(module, "internal i64 @forward(ptr %parent, ptr %state, ptr %labels, ptr %kinds)")
     dropped = function.variable("0")
     for link in system.ignored:
         if link.obsolete is not None:

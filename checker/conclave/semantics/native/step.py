@@ -64,12 +64,12 @@ def add_step(
 
         add_normalize(module, system.normalizer(), layout)
 
-    eager = {} if system.reduction is None else system.reduction.eager
+    confluent = {} if system.reduction is None else system.reduction.confluent
     stubborn = {} if system.reduction is None else system.reduction.stubborn
     owners = [system.process_of(instance) if stubborn else SHARED for instance in system.instances]
 
-    # An eager instance has a function of its own, which ``settle`` calls too. No two stubborn sets share one.
-    starts = {*range(0, len(owners), INSTANCES_PER_FUNCTION), *eager, *(k + 1 for k in eager)}
+    # A confluent instance has a function of its own, which ``forward`` calls too. No two stubborn sets share one.
+    starts = {*range(0, len(owners), INSTANCES_PER_FUNCTION), *confluent, *(k + 1 for k in confluent)}
     starts |= {k for k in range(1, len(owners)) if owners[k - 1] != owners[k]}
     horizon = HorizonFlags(system)
     chunks: dict[int, str] = {}
@@ -83,9 +83,9 @@ def add_step(
         own = [chunk for first, chunk in chunks.items() if owners[first] == process]
         _add_calls(module, f"internal i64 @step_of_{process}", own, probes is not None)
     if system.reduction is not None:
-        from conclave.semantics.native.eager import add_reduced_step
+        from conclave.semantics.native.confluent import add_reduced_step
 
-        add_reduced_step(module, system, layout, {first: chunks[first] for first in eager})
+        add_reduced_step(module, system, layout, {first: chunks[first] for first in confluent})
 
     if system.normalizer is not None:
         _add_advances(module, "stubborn_step" if stubborn else "step")

@@ -80,7 +80,7 @@ class ProofAccount:
 
 
 @dataclass
-class Budget:
+class SearchHistory:
     """The account from which all speculation of one check is paid, through all its searches and rounds of sizes."""
 
     spent: float = 0.0
@@ -102,9 +102,9 @@ class Budget:
     has_many_states: bool = False
     """Whether the model is too large for the interpreter, however long it takes to compile."""
 
-    def for_further_search(self) -> Budget:
+    def for_further_search(self) -> SearchHistory:
         """Return a new account for a larger variant of the model, which begins with the same reductions."""
-        return Budget(
+        return SearchHistory(
             has_many_states=True,
             drops_messages=self.drops_messages,
             has_many_zones=self.has_many_zones,

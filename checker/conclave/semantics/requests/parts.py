@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any, TypedDict
 from conclave.base.deadline import Deadline
 from conclave.base.errors import UsageError
 from conclave.language.model import Model
-from conclave.semantics.requests.forecast import Budget
+from conclave.semantics.requests.forecast import SearchHistory
 from conclave.semantics.requests.progress import ProgressCallback
 from conclave.semantics.requests.widening import default_widening_seconds, validate_wider
 from conclave.semantics.results.verdict import Run, Verdict
@@ -136,7 +136,7 @@ class Tactics:
     """Approximate number of states after which the explorer stops."""
     widening_seconds: float | None = field(default_factory=default_widening_seconds)
     """The nominal seconds for widening the limits unasked, and likewise for the silent link; None for the default."""
-    budget: Budget = field(default_factory=Budget, compare=False)
+    history: SearchHistory = field(default_factory=SearchHistory, compare=False)
     may_fork: bool = False
     """Whether other processes may answer later questions of the plan ahead of their turn."""
     finds_sizes: bool = True
@@ -158,7 +158,7 @@ class Tactics:
 class TacticsFields(TypedDict, total=False):
     max_states: int | None
     widening_seconds: float | None
-    budget: Budget
+    history: SearchHistory
     may_fork: bool
     finds_sizes: bool
     is_endless: bool

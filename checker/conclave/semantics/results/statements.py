@@ -40,7 +40,7 @@ class FactForm(Enum):
 class ReplayForm(Enum):
     WITHOUT_ONE = "this run needs that event, and has no violation without it"
     WITHOUT_EACH = "this run needs each of these events, and has no violation if one is missing"
-    EAGER = "this run needs its order of steps, and has no violation if each happens as soon as it is enabled"
+    EARLIEST = "this run needs its order of steps, and has no violation if each happens as soon as it is enabled"
     OTHER_DURATIONS = "the loop needs bad luck: with other random durations of {timeouts}, this run elects a leader"
     ANY_DURATIONS = (
         "once in the loop, the violation lasts with probability 1: "

@@ -22,9 +22,9 @@ from conclave.base.deadline import (
     Deadline,
     GaveUp,
     cancel_alarm,
-    deadline_scope,
     interruptible,
     note_interrupt,
+    under_deadline,
 )
 from conclave.base.errors import UsageError
 from conclave.base.numerals import format_count
@@ -272,7 +272,7 @@ def _deferring_interrupts(request: Request) -> Iterator[Request]:
         return
     signal.signal(signal.SIGINT, interrupt)
     try:
-        with deadline_scope(pending):
+        with under_deadline(pending):
             yield wrapped
     finally:
         signal.signal(signal.SIGINT, old_handler)

@@ -32,7 +32,7 @@ from conclave.base.deadline import (
 )
 from conclave.base.errors import InternalError, ModelMistake
 from conclave.base.numerals import format_count, plural
-from conclave.base.scheduler import FIRST_TURN_SECONDS, Scheduler, Task
+from conclave.base.scheduler import FIRST_TURN_SECONDS, Contender, Scheduler
 from conclave.base.text import Text
 from conclave.base.work import Allowance, spending
 from conclave.base.worker import is_worker, wait_for_message
@@ -193,7 +193,7 @@ class RunThenProve:
         self._verdicts = _Verdicts(request, model, DEFAULT_SEED)
         self._runs = RunsBeside(model, request, is_alone=has_searched)
         self._has_searched = has_searched
-        self._explorer = Task(EXPLORER)
+        self._explorer = Contender(EXPLORER)
         self._tasks = [self._explorer, self._runs]
         self._scheduler = Scheduler(usable_cores())
         self._thread = threading.get_ident()

@@ -1,4 +1,4 @@
-"""The lamp of one node is live, and an eager condition tests that lamp in place of the stage."""
+"""The lamp of one node is live, and a confluent condition tests that lamp in place of the stage."""
 
 # ruff: noqa
 

@@ -67,7 +67,7 @@ def test_no_proof_starts_that_the_budget_cannot_finish(monkeypatch: pytest.Monke
 def test_detection_is_paid_from_the_budget(at_once: None) -> None:
     request = Request(RaftElection(n=3), memory=256 << 20)
     assert explore(request, may_reduce=True).is_reduced
-    assert request.tactics.budget.spent > 0
+    assert request.tactics.history.spent > 0
 
 
 class Broadcast(Model):

@@ -20,8 +20,8 @@ from conclave.checking.adapters.symbolic.engine import TRY_PROOFS
 from conclave.checking.beyond.revision import revise_beyond_horizon
 from conclave.checking.dispatch import check_with_open_sizes, search_with_sizes
 from conclave.checking.engine import Engine
+from conclave.deciding.asking.runner import stated_memory
 from conclave.deciding.asking.search import answer
-from conclave.deciding.asking.supervisor import stated_memory
 from conclave.deciding.asking.unknown import all_unknown, memory_note, with_skipped_properties
 from conclave.deciding.time_method import time_method
 from conclave.engines.smt.effort import BOUNDED, INDUCTION

@@ -1,7 +1,7 @@
 """The policy of the default engine: which engines compete for the cores, and with which shares. It runs nothing.
 
-``PortfolioPolicy.outlook`` sums up the explorer's forecast, and ``PortfolioPolicy.tasks`` draws the consequences. A
-check has three phases:
+``PortfolioPolicy.outlook`` sums up the explorer's forecast, and ``PortfolioPolicy.contenders`` draws the consequences.
+A check has three phases:
 
 1. The explorer works alone.
 2. If it expects to take a while, ``por`` gets a short *trial*: its reduction mostly helps at once or not at all.
@@ -24,7 +24,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass, field
 from enum import Enum, auto
 
-from conclave.base.scheduler import Task
+from conclave.base.scheduler import Contender
 from conclave.checking.engine import PortfolioRole
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.semantics.results.engine_names import EVERY_N, EXPLORER, POR, SIMULATE
@@ -92,7 +92,7 @@ class Outlook(Enum):
 
 
 @dataclass(eq=False)
-class Entrant(Task):
+class Entrant(Contender):
     """An engine beside the explorer.
 
     decidable: the properties that it may decide.
@@ -126,7 +126,7 @@ class PortfolioPolicy:
         self.undecided = set(requested)
         self._requested = frozenset(self.undecided)
         self.entrants = list(entrants)
-        self.explorer = Task(EXPLORER, cores=_PARALLEL_CORES)
+        self.explorer = Contender(EXPLORER, cores=_PARALLEL_CORES)
 
     @property
     def useful(self) -> list[Entrant]:
@@ -197,8 +197,8 @@ class PortfolioPolicy:
 
     # The other engines.
 
-    def tasks(self) -> list[Task]:
-        """Return the tasks that compete for the cores, with their present shares."""
+    def contenders(self) -> list[Contender]:
+        """Return the contenders that compete for the cores, with their present shares."""
         competing = [entrant for entrant in self.useful if self._competes(entrant)]
         for entrant in competing:
             entrant.share = self._share_of(entrant)

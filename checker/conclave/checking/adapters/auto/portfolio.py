@@ -19,7 +19,7 @@ from typing import TYPE_CHECKING
 from conclave.base.cores import usable_cores
 from conclave.base.deadline import POLL_SECONDS, Cause, Deadline, GaveUp, OutOfTime, cancel_alarm, check_deadlines
 from conclave.base.errors import InternalError, ModelMistake, UsageError
-from conclave.base.scheduler import Scheduler, Task
+from conclave.base.scheduler import Contender, Scheduler
 from conclave.base.thresholds import has_low_thresholds, threshold
 from conclave.base.work import unmetered
 from conclave.checking.adapters.auto.answers import PortfolioAnswers
@@ -156,7 +156,9 @@ class Portfolio:
             return True
 
         self._policy.entrants = self._policy.entrants or entrants_for(self._request)
-        return all(explorer.rank <= task.rank for task in self._policy.tasks() if task.worker is None)
+        return all(
+            explorer.rank <= contender.rank for contender in self._policy.contenders() if contender.worker is None
+        )
 
     def _await_turn(self) -> None:
         """Return when the explorer may go on. It waits only here, where no limit of its own counts the time."""
@@ -201,7 +203,7 @@ class Portfolio:
         load_kernels()  # a worker must not be paused while it holds the lock of their cache
         self._has_workers = True
         self._policy.entrants = self._policy.entrants or entrants_for(self._request)
-        for entrant in self._policy.tasks():
+        for entrant in self._policy.contenders():
             if not isinstance(entrant, Entrant) or entrant.worker is not None:
                 continue
             try:
@@ -218,7 +220,7 @@ class Portfolio:
             if entrant.seconds:
                 entry = new_entry(entrant.name, self._request.model)
                 answer = f"{entrant.answers} decided"
-                record(replace(entry, seconds=entrant.seconds, answer=answer, is_in_background=True))
+                record(replace(entry, seconds=entrant.seconds, answer=answer, is_in_worker=True))
 
     def _run_scheduler(self) -> None:
         """Keep the turns going while the explorer does not report: those of the engines, and those of the caller."""
@@ -239,12 +241,12 @@ class Portfolio:
         if self._progress.states:  # only a compiled model lets the explorer's result say why they are left out
             self._policy.undecided -= self._left_out
 
-        self._scheduler.give_turns(filter(self._can_work, self._policy.tasks()))
+        self._scheduler.give_turns(filter(self._can_work, self._policy.contenders()))
         self._stop = self._stop or self._stop_policy.reason_to_stop(self._progress)
         self._deadline.is_cancelled = self._stop is not None or self._bug is not None
 
-    def _can_work(self, task: Task) -> bool:
-        return self._policy.is_searching if task is self._policy.explorer else task.worker is not None
+    def _can_work(self, contender: Contender) -> bool:
+        return self._policy.is_searching if contender is self._policy.explorer else contender.worker is not None
 
     def _listen(self, entrant: Entrant) -> None:
         worker = entrant.worker

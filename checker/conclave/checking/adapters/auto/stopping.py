@@ -68,7 +68,7 @@ class StopPolicy:
         elif not progress.activity and not progress.is_between_milestones:
             if progress.transitions < self._milestone.transitions or not self._milestone.transitions:  # a new search
                 self._forecast = Forecast(needs_graph=bool(self._request.selection.temporal))
-            account = self._request.tactics.budget.proofs
+            account = self._request.tactics.history.proofs
             self._milestone = self._forecast.added_to(progress, account.searched)
             self._work = account.earned
 

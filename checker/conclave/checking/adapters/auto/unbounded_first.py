@@ -16,7 +16,7 @@ from conclave.deciding.asking.log import asking
 from conclave.deciding.time_method import time_method
 from conclave.language.data.sizes import open_sizes, resized, size_overrides
 from conclave.language.model import Model
-from conclave.semantics.requests.forecast import Budget
+from conclave.semantics.requests.forecast import SearchHistory
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.notes import DetailNote
@@ -35,7 +35,7 @@ class UnboundedFirst:
         self._search = search
         self._bounded_search = Abandonable()
         self._unbounded_search = Abandonable()
-        self._budget = Budget(has_many_states=True)
+        self._history = SearchHistory(has_many_states=True)
         self._large = _LARGE
         if time_method(request).is_by_zones:  # near a ``within``, they decide little
             self._large = _MANY_ZONES if request.model.counting else 0
@@ -49,9 +49,9 @@ class UnboundedFirst:
             result = self._search(watched)
             return replace(result, counted=self._unbounded)
         assert self._unbounded is not None
-        self._request.tactics.budget.drops_messages |= self._budget.drops_messages
-        self._request.tactics.budget.has_many_zones |= self._budget.has_many_zones
-        self._request.tactics.budget.proofs.include(self._budget.proofs)
+        self._request.tactics.history.drops_messages |= self._history.drops_messages
+        self._request.tactics.history.has_many_zones |= self._history.has_many_zones
+        self._request.tactics.history.proofs.include(self._history.proofs)
         model = _copy_capacities(self._unbounded.model, self._request.model)
         return replace(self._unbounded, model=model, sizes=(), counted=self._unbounded)
 
@@ -78,7 +78,7 @@ class UnboundedFirst:
         from conclave.deciding.lifted.unbounded_copy import unbounded_copy
 
         quiet = request.withholding_verdicts().with_listener(on_progress=self._watch_copy)
-        question = quiet.with_tactics(budget=self._budget)
+        question = quiet.with_tactics(history=self._history)
         with suppress(ModelMistake), self._unbounded_search, asking("without bounds"):
             if (model := unbounded_copy(_use_first_capacities(request))) is not None:
                 self._take_unbounded(self._search(question.about(model)))

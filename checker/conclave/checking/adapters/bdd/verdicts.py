@@ -11,7 +11,7 @@ from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
-from conclave.base.deadline import REPORT_SECONDS, Cause, GaveUp, deadline_scope, interruptible
+from conclave.base.deadline import REPORT_SECONDS, Cause, GaveUp, interruptible, under_deadline
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.numerals import plural
 from conclave.base.worker import is_worker
@@ -232,7 +232,7 @@ class BddCheck:
         # A certificate needs the script even if Z3's time ends, so it is then built outside that limit.
         script = None if self._certificate is None else ConfirmationScript(proved.subject, proved.proof)
         try:
-            with deadline_scope(limits):
+            with under_deadline(limits):
                 script = script or ConfirmationScript(proved.subject, proved.proof)
                 check = script.confirm(limits, self._request.threads)
         except GaveUp as problem:

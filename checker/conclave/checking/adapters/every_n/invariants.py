@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from functools import partial
 from typing import TYPE_CHECKING
 
-from conclave.base.deadline import Cause, Deadline, OutOfTime, deadline_scope
+from conclave.base.deadline import Cause, Deadline, OutOfTime, under_deadline
 from conclave.checking.adapters.every_n.failed_proofs import failed_validation, with_diagnosis
 from conclave.checking.adapters.every_n.small_instances import SmallInstances
 from conclave.checking.adapters.every_n.termination import VerdictWithNotes
@@ -41,7 +41,7 @@ class InvariantVerdicts:
         from conclave.engines.every_n.prover import LemmasNeeded
 
         try:
-            with deadline_scope(limit):
+            with under_deadline(limit):
                 proof = self._prover.prove(prop.function, lambda: self._refutation(prop) is not None)
         except OutOfTime:
             if self._request.question.is_beside_explorer:

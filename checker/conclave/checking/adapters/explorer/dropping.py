@@ -70,10 +70,10 @@ class DroppingCheck:
         return replace(result, verdicts=tuple(self._shortest.get(v.property, v) for v in result.verdicts))
 
     def _restart_if_long(self, exploration: Exploration) -> None:
-        budget = self._request.tactics.budget
+        history = self._request.tactics.history
         search = exploration.search
         work = exploration.all_in_memory.transitions * transition_words(exploration.native)
-        is_long = budget.drops_messages or work >= threshold(_LONG_SEARCH, low=0)
+        is_long = history.drops_messages or work >= threshold(_LONG_SEARCH, low=0)
         if self._has_tried or not is_long or search.is_resizing:
             return
 
@@ -84,14 +84,16 @@ class DroppingCheck:
             system = exploration.compiled.system
             self._pending = ObsoleteProof(request, system, wants_idle=True), system
         try:
-            self._prove(budget.proofs.credit if request.policy.may_postpone_proofs else inf)
+            self._prove(history.proofs.credit if request.policy.may_postpone_proofs else inf)
         except OutOfTime:  # the search notices that itself, and says how far it came
             return
         if self._reduced is None:
             return
 
         # An earlier search may have taken the sample, and this one has too few states yet.
-        if not budget.drops_messages and _share_with_ignored(exploration, self._reduced) < threshold(_MIN_SHARE, low=0):
+        if not history.drops_messages and _share_with_ignored(exploration, self._reduced) < threshold(
+            _MIN_SHARE, low=0
+        ):
             self._reduced = None
             return
         for k, prop in enumerate(exploration.properties):
@@ -109,7 +111,7 @@ class DroppingCheck:
             self._reduced = replace(system, ignored=links) if links else None
 
     def _take_over(self) -> NoReturn:
-        self._request.tactics.budget.drops_messages = True
+        self._request.tactics.history.drops_messages = True
         self._full_search.abandon("a search that skips ignored messages takes over")
 
     def _check_reduced(self, request: Request) -> Run:

@@ -8,7 +8,7 @@ from collections.abc import Generator, Iterator
 from contextlib import suppress
 from math import inf
 
-from conclave.base.deadline import OutOfTime, check_deadlines, deadline_scope, interruptible
+from conclave.base.deadline import OutOfTime, check_deadlines, interruptible, under_deadline
 from conclave.base.stopwatch import REDUCTIONS, activity
 from conclave.base.thresholds import threshold
 from conclave.base.work import Allowance, is_metered, spending
@@ -52,7 +52,7 @@ class ObsoleteProof:
     """The proof for one system. It keeps its diagrams between its turns, so no work is repeated."""
 
     def __init__(self, request: Request, system: TransitionSystem, wants_idle: bool) -> None:
-        self._account = request.tactics.budget.proofs
+        self._account = request.tactics.history.proofs
         self._request = request
         self._turns = _turns_apart(request, system, wants_idle)
         self._has_begun = False
@@ -82,7 +82,7 @@ class ObsoleteProof:
         remaining = self._request.deadline.remaining
         time_limit = None if remaining is None else PROOF_SHARE * remaining
         backstop = Allowance(_LONGEST_TURN_WORK, OBSOLETE_MESSAGES, units=())
-        with spending(backstop, time_limit) as patience, suppress(OutOfTime), deadline_scope(patience):
+        with spending(backstop, time_limit) as patience, suppress(OutOfTime), under_deadline(patience):
             return next(self._turns, (0.0, ()))
         check_deadlines()  # raises unless only the turn has run out of time
         return _LONGEST_TURN_WORK, ()  # as a debt, so that a search with other sizes does not try again at once

@@ -17,7 +17,7 @@ from conclave.semantics.traces.trace import Trace
 
 def check_unless_outgrown(request: Request, check: Callable[[Request], Run]) -> Run:
     """Return the result of ``check``, or the overflow of an ``int``. That of a capacity goes to the listener."""
-    budget = request.tactics.budget
+    history = request.tactics.history
     search = Abandonable()
     trials = {0}
     predicted: Trace | None = None
@@ -25,7 +25,7 @@ def check_unless_outgrown(request: Request, check: Callable[[Request], Run]) -> 
     def watch(progress: Progress) -> None:
         nonlocal predicted
         request.report_progress(progress)
-        trial = int(budget.proofs.searched / budgets.WORK_BEFORE_SIZING_RUNS).bit_length()
+        trial = int(history.proofs.searched / budgets.WORK_BEFORE_SIZING_RUNS).bit_length()
         if trial in trials or not progress.transitions or progress.is_between_milestones:
             return
         from conclave.checking.adapters.explorer.zones.overflows import overflowing_run_of_ticks
@@ -33,7 +33,7 @@ def check_unless_outgrown(request: Request, check: Callable[[Request], Run]) -> 
         trials.add(trial)
         predicted = None
         with suppress(OutOfTime), interruptible(request.deadline):
-            predicted = overflowing_run_of_ticks(request, budget.drops_messages, trial)
+            predicted = overflowing_run_of_ticks(request, history.drops_messages, trial)
         if predicted is not None:
             assert isinstance(predicted.fault, Overflow) and request.listener.on_overflow is not None
             if not predicted.fault.size.keyword:

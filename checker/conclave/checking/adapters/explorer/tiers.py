@@ -9,7 +9,7 @@ import os
 from collections.abc import Callable
 from typing import TYPE_CHECKING
 
-from conclave.base.deadline import deadline_scope, without_deadlines
+from conclave.base.deadline import under_deadline, without_deadlines
 from conclave.deciding.asking.abandoning import Abandonable
 from conclave.deciding.asking.log import logged_search, note_abandoned
 from conclave.language.classes.bytecode import is_user_class
@@ -43,7 +43,7 @@ MAX_INTERPRETED_STATES = 50_000
 
 def check_in_tiers(request: Request, check: Callable[..., Run]) -> Run:
     """Call ``check`` with a ``meter`` for the compiler, and again with ``tabled`` if the interpreter is ready first."""
-    if request.tactics.budget.has_many_states or request.tactics.gaps is not None:  # only machine code saturates
+    if request.tactics.history.has_many_states or request.tactics.gaps is not None:  # only machine code saturates
         return check(request)
 
     request = reporting_once(request)
@@ -52,7 +52,7 @@ def check_in_tiers(request: Request, check: Callable[..., Run]) -> Run:
         with turns.compilation:
             return check(request, meter=turns.meter)
     finally:
-        request.tactics.budget.compiled = turns.meter.work
+        request.tactics.history.compiled = turns.meter.work
         turns.meter.on_limit = lambda: None  # the system outlives this check, and may compile further predicates
 
     from conclave.engines.search.tabled import NeedsCompiler
@@ -77,7 +77,7 @@ class _Turns:
         self._tabulation: Tabulation | None = None
         self.tabled: TabledSystem | None = None
         self.compilation = Abandonable()
-        self.meter = Meter(_FIRST_REVIEW_SHARE * PATIENCE, self._review, work=request.tactics.budget.compiled)
+        self.meter = Meter(_FIRST_REVIEW_SHARE * PATIENCE, self._review, work=request.tactics.history.compiled)
 
     def _review(self) -> None:
         """Abandon the compilation, or return to let the compiler go on."""
@@ -86,7 +86,7 @@ class _Turns:
         meter = self.meter
         expected = meter.work + meter.remaining()
         max_states = min(expected / WORK_PER_STATE, MAX_INTERPRETED_STATES)
-        is_due = expected >= self._patience and max_states > self._request.tactics.budget.expected_states
+        is_due = expected >= self._patience and max_states > self._request.tactics.history.expected_states
         if not is_due or self._interpret(max_states):
             meter.limit = meter.work + _REVIEW_SHARE * PATIENCE
 
@@ -105,19 +105,19 @@ class _Turns:
             return False
 
         try:
-            with without_deadlines(), deadline_scope(request.deadline):  # the compiler's limits do not apply
+            with without_deadlines(), under_deadline(request.deadline):  # the compiler's limits do not apply
                 self._tabulation = self._tabulation or Tabulation(model, properties)
                 self.tabled = self._tabulation.advance(max_states)
         except TooMuchWork:
-            request.tactics.budget.has_many_states = True
+            request.tactics.history.has_many_states = True
             return False
         except NeedsCompiler:
             return False
 
         if self.tabled is not None:
             self.compilation.abandon("the interpreter is faster")
-        budget = request.tactics.budget
-        budget.expected_states = max(budget.expected_states, self._tabulation.table.forecast)
+        history = request.tactics.history
+        history.expected_states = max(history.expected_states, self._tabulation.table.forecast)
         return True
 
 

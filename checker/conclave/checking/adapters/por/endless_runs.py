@@ -6,16 +6,16 @@ these are strongly connected. Transitions that cannot be lasting are removed, as
 
 * a step that excuses the run if it is taken infinitely often, such as a fault;
 * a step out of a state that enables a strongly fair step, if the component never takes that. The run lags behind the
-  path by some eager steps, so this needs a reason why the run enables that step, too. There are two:
+  path by some confluent steps, so this needs a reason why the run enables that step, too. There are two:
 
-  - The rule is *guarded*: the reduction has no eager step that enables it.
-  - Both steps are timeouts that expire on time. The run has then halted, and so has no eager step to lag by;
+  - The rule is *guarded*: the reduction has no confluent step that enables it.
+  - Both steps are timeouts that expire on time. The run has then halted, and so has no confluent step to lag by;
 
 * for a claim with probability 1, a random choice of which some outcome leaves the component, for a state from which
   only a fault can lead to the horizon. Beyond that, the run might return.
 
-Faults, timeouts, guarded rules and random choices are never eager, so the path shows each of them that the run takes.
-All other fairness is ignored. Stubborn sets put steps off, so the graph must have no partial state.
+Faults, timeouts, guarded rules and random choices are never confluent, so the path shows each of them that the run
+takes. All other fairness is ignored. Stubborn sets put steps off, so the graph must have no partial state.
 """
 
 from collections.abc import Collection, Hashable, Iterator, Mapping
@@ -38,7 +38,7 @@ from conclave.semantics.transitions.system import TransitionSystem
 
 
 def rules_to_guard(system: TransitionSystem) -> frozenset[str]:
-    """Return the strongly fair rules whose guards read no queue. Guarding one that does would leave no eager step.
+    """Return the strongly fair rules whose guards read no queue. Guarding one that does would leave no confluent step.
 
     The guard of an instance that takes an element from a bag does not tell which of its steps is enabled.
     """
@@ -58,7 +58,7 @@ def _is_strongly_fair(rule: Rule) -> bool:
 
 
 class EndlessRuns:
-    """The cycles of one reduced graph. ``guarded`` names the rules that no eager step enables."""
+    """The cycles of one reduced graph. ``guarded`` names the rules that no confluent step enables."""
 
     def __init__(self, runs: RunGraph, guarded: Collection[str]) -> None:
         self._runs = runs

@@ -35,7 +35,7 @@ class ReductionProof:
     """The proof for one request.
 
     states: the state properties that the reduction preserves.
-    guarded: after ``prove``, the rules that no eager step enables; see ``endless_runs.py``.
+    guarded: after ``prove``, the rules that no confluent step enables; see ``endless_runs.py``.
     hides_full_link: after ``prove``, whether a link of a declared capacity may overflow in a run that is skipped.
     """
 
@@ -51,19 +51,19 @@ class ReductionProof:
         """Yield None if the proof becomes costly, and then the reduction. Raise ``Unsupported`` if there is none."""
         proved, open_links = self._with_unbounded_links(system)
         visible, observed = self._observations(proved)
-        never_eager = frozenset[str]()
+        never_confluent = frozenset[str]()
         if self._request.selection.temporal:
             from conclave.checking.adapters.por.endless_runs import rules_to_guard
 
             self.guarded = rules_to_guard(proved)
-            never_eager = self.guarded | {rule.name for rule in proved.rules if chooses_at_random(rule)}
+            never_confluent = self.guarded | {rule.name for rule in proved.rules if chooses_at_random(rule)}
             guards = (step.guard for step in proved.instances if proved.rules[step.rule].name in self.guarded)
             visible += map(proved.terms.not_, guards)
         if isinstance(proved.terms, OpenLinkTerms) and proved.terms.is_indexed:
             raise Unsupported(INDEXING_UNSUPPORTED)
 
         self.hides_full_link = not open_links.issuperset(links_of(proved))
-        proof = find_reduction(proved, visible, observed, open_links, self._request.memory, never_eager)
+        proof = find_reduction(proved, visible, observed, open_links, self._request.memory, never_confluent)
         if Traits.of(self._request.model).has_compiled_steps:  # the handlers of actors must run in this thread
             proof = iterate_apart("the proof of the reduction", proof, Unsupported, MemoryError)
         for reduction in proof:
@@ -86,7 +86,7 @@ class ReductionProof:
         return proved, subject.open_links
 
     def _observations(self, system: TransitionSystem) -> tuple[list[Expr], list[Expr]]:
-        """Return the conditions that an eager step must not make false, and all that is asked of a state."""
+        """Return the conditions that a confluent step must not make false, and all that is asked of a state."""
         formulas = StateFormulas(system)
         visible = list[Expr]()
         for prop, predicate in zip(self.states, system.predicates, strict=True):
@@ -119,20 +119,20 @@ def _transfer(reduction: Reduction, proved: TransitionSystem, system: Transition
         return all(decision.cell not in system.constants for decision in condition)
 
     kept = {}
-    for k, condition in reduction.eager.items():
+    for k, condition in reduction.confluent.items():
         key = (proved.instances[k].rule, proved.instances[k].arguments)
         if key in indices and is_stored(condition):
             kept[k] = indices[key]
 
-    eager = {index: reduction.eager[k] for k, index in kept.items()}
-    initially_eager = frozenset(kept[k] for k in reduction.initially_eager & kept.keys())
+    confluent = {index: reduction.confluent[k] for k, index in kept.items()}
+    initially_confluent = frozenset(kept[k] for k in reduction.initially_confluent & kept.keys())
     resets = [
         (condition, {cell: value for cell, value in values.items() if cell not in system.constants})
         for condition, values in reduction.resets
         if is_stored(condition)
     ]
     stubborn = {process: condition for process, condition in reduction.stubborn.items() if is_stored(condition)}
-    return Reduction(eager, resets, initially_eager, stubborn)
+    return Reduction(confluent, resets, initially_confluent, stubborn)
 
 
 def _forgotten_counters(system: TransitionSystem) -> set[str]:

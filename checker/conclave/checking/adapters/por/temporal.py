@@ -56,7 +56,7 @@ So the value affects only speed, and no benchmark depends on it.
 class TemporalAnalysis:
     """Decides the requested temporal properties on one finished search, as far as its stored states allow.
 
-    guarded: the rules that no eager step enables.
+    guarded: the rules that no confluent step enables.
     has_partial_states: whether stubborn sets may have put steps off.
     """
 

@@ -2,7 +2,7 @@
 
 ``ReducedCheck`` has a reduction proved (``proof.py``), and explores the reduced system. If stubborn sets could put a
 step off forever, along a cycle, it searches again without them. The classic cycle proviso needs a depth-first
-search. A stored path lacks the eager steps, so they are put back before a counterexample is shrunk and replayed.
+search. A stored path lacks the confluent steps, so they are put back before a counterexample is shrunk and replayed.
 
 What the reduced graph cannot decide, such as whether a link of a given capacity fills up, is *unknown* with the cause
 ``UNSUPPORTED``, and is left to the explorer.
@@ -222,7 +222,7 @@ class ReducedCheck:
 
     def _violation(self, exploration: Exploration, k: int | None) -> Verdict:
         """Return the shortened counterexample of the k-th state property, or for None that of the model error."""
-        from conclave.engines.search.eager_runs import with_eager_steps
+        from conclave.engines.search.confluent_runs import with_confluent_steps
         from conclave.engines.search.shrinking import replay_labels, shrink
 
         search = exploration.search
@@ -235,10 +235,14 @@ class ReducedCheck:
             prop = self._states[k]
             states, labels = search.path(search.first_violation[k])
 
-        # The stored path lacks the eager steps. With them it is longer than need be, so it is shrunk.
+        # The stored path lacks the confluent steps. With them it is longer than need be, so it is shrunk.
         cells = [native.layout.unpack(state) for state in states]
         labels = shrink(
-            native, properties=self._states, prop=prop, start=states[0], path=with_eager_steps(native, cells, labels)[1]
+            native,
+            properties=self._states,
+            prop=prop,
+            start=states[0],
+            path=with_confluent_steps(native, cells, labels)[1],
         )
         trace = replay_labels(native.system, native.system.decode(cells[0]), labels, k is None)
         if trace.fault is not None:

@@ -201,7 +201,7 @@ class _DelayCheck:
     def _accept_violation(self, prop: Property, failure: Failure) -> None:
         run = self._follower.run_to(failure, forbidden_outage(self._automaton, prop))
         if prop.scope is not Scope.ALWAYS:
-            run.settle()
+            run.wait_out()
         self._accept(confirm_violation(self._builder, prop, run.trace()))
 
     def _accept_model_error(self, failure: Failure) -> None:

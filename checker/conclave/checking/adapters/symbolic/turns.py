@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterable, Iterator
 from dataclasses import replace
 from functools import partial
 
-from conclave.base.deadline import Cause, OutOfTime, deadline_scope
+from conclave.base.deadline import Cause, OutOfTime, under_deadline
 from conclave.base.work import Allowance, spending
 from conclave.deciding import budgets
 from conclave.deciding.asking.search_sequence import SearchSequence, StandInSearch
@@ -58,7 +58,7 @@ def _within_work(prover: Prover, work: float, request: Request) -> Run | None:
     with spending(Allowance(work, "an attempt at a quick proof"), request.deadline.seconds) as deadline:
         deadline.started = request.deadline.started
         try:
-            with deadline_scope(request.deadline), deadline_scope(deadline):
+            with under_deadline(request.deadline), under_deadline(deadline):
                 return prover(request.until(deadline))
         except OutOfTime:
             return None

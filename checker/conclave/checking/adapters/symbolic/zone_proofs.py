@@ -11,7 +11,7 @@ from pathlib import Path
 
 import z3
 
-from conclave.base.deadline import Cause, GaveUp, deadline_scope, interruptible
+from conclave.base.deadline import Cause, GaveUp, interruptible, under_deadline
 from conclave.checking.adapters.explorer.zones.check import check_with_zones, require_exact_stalls
 from conclave.checking.adapters.symbolic.closed_zones import ClosedZones
 from conclave.checking.adapters.symbolic.query import state_properties
@@ -160,7 +160,7 @@ class _Confirmation:
             zones = ClosedZones(encoding.automaton, properties, has_horizon, request.memory // 2, report_search)
             invariant = zones.invariant(encoding)
 
-        with deadline_scope(request.deadline):
+        with under_deadline(request.deadline):
             proof = ZoneProof(encoding, _violation(encoding, properties), invariant)
             total = len(invariant.locations)
             proof.prove(

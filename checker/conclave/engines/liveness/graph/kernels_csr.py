@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from conclave.semantics.native.kernels.kernel_language import Bytes, Halves, Ints, Longs, export, inline
 
-SETTLED = 255
+TRIMMED = 255
 """The in-degree that marks a vertex as removed."""
 _SATURATED = 254
 """From this in-degree on, the rest is counted in a second array. Bytes keep the first in the cache."""
@@ -129,7 +129,7 @@ def trim_sources(
 
     followed: whether the edges with a label count. All from ``last_label`` on share an entry.
     region: negative for the vertices to ignore.
-    in_degree, excess: initially 0. The former becomes ``SETTLED`` for the removed vertices.
+    in_degree, excess: initially 0. The former becomes ``TRIMMED`` for the removed vertices.
     """
     for vertex in range(vertices):
         if region[vertex] >= 0:
@@ -148,7 +148,7 @@ def trim_sources(
         before = tail
         for vertex in range(vertices):
             if in_degree[vertex] == 0 and region[vertex] >= 0:
-                in_degree[vertex] = SETTLED
+                in_degree[vertex] = TRIMMED
                 order[tail] = vertex
                 tail += 1
                 for edge in range(offsets[vertex], offsets[vertex + 1]):
@@ -158,7 +158,7 @@ def trim_sources(
     head = tail
     for vertex in range(vertices):
         if in_degree[vertex] == 0 and region[vertex] >= 0:
-            in_degree[vertex] = SETTLED
+            in_degree[vertex] = TRIMMED
             order[tail] = vertex
             tail += 1
     while head < tail:
@@ -168,7 +168,7 @@ def trim_sources(
             target = targets[edge]
             lower_degree(in_degree, excess, target, followed[min(labels[edge], last_label)])
             if in_degree[target] == 0 and region[target] >= 0:
-                in_degree[target] = SETTLED
+                in_degree[target] = TRIMMED
                 order[tail] = target
                 tail += 1
     return tail

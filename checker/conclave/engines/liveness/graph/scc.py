@@ -6,7 +6,7 @@ import numpy as np
 
 from conclave.engines.liveness.graph.csr import BoolArray, Int32Array, Int64Array, UInt32Array
 from conclave.engines.liveness.graph.kernel_calls import call
-from conclave.engines.liveness.graph.kernels_csr import SETTLED, trim_sources
+from conclave.engines.liveness.graph.kernels_csr import TRIMMED, trim_sources
 from conclave.engines.liveness.graph.kernels_scc import tarjan
 
 
@@ -60,7 +60,7 @@ def trim(
     excess, order = np.zeros((2, vertices), np.int32)
     edges = offsets, targets, labels, followed, followed.size - 1
     count = call(trim_sources, *edges, region, vertices, in_degree, excess, order)
-    return Trimmed((in_degree != SETTLED) & (region >= 0), order[:count])
+    return Trimmed((in_degree != TRIMMED) & (region >= 0), order[:count])
 
 
 def has_cycle(offsets: Int64Array, targets: UInt32Array, region: Int32Array) -> bool:

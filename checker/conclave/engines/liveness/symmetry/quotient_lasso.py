@@ -231,7 +231,7 @@ def _concretize(
             is_allowed = (threads.arena.fairness.group_of_label == group) & ~avoided
             of_group = [runs.labels.original(k) for k in np.flatnonzero(is_allowed[: runs.labels.steps]).tolist()]
             fits = (successors == target).all(axis=1) & np.isin(options, of_group)
-            if not fits.any():  # the eager steps of a reduced search need not be symmetric
+            if not fits.any():  # the confluent steps of a reduced search need not be symmetric
                 raise NeedsFullGraph
             index = int(np.argmax(fits))
             states.append(successors[index].copy())

@@ -15,7 +15,7 @@ from conclave.semantics.native.kernels.structs import EVERY_STATE, GROUP_BITS, T
 
 _LOW = 0xFFFFFFFF
 _MIN_COUNTED = 8  # for fewer permutations, the atomic counter would cost more than trying them
-_LABELS_ONLY = 1 << 62  # as ``skip``, this skips no group, and spares a reduced search its eager steps
+_LABELS_ONLY = 1 << 62  # as ``skip``, this skips no group, and spares a reduced search its confluent steps
 IDENTITY = 0xFEDCBA9876543210
 
 

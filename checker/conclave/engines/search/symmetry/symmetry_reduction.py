@@ -130,7 +130,7 @@ class SymmetryReduction:
         if not self._has_clock:  # else other engines rarely decide the model, so the proof is the best hope
             earned = min(earned, SPECULATION_SHARE * _TAIL_FACTOR * searched * self._growth() - self._spent)
         elif self._is_paced:  # it goes before the proof of obsolete messages, which waits until the debt is paid
-            proofs = self._request.tactics.budget.proofs
+            proofs = self._request.tactics.history.proofs
             earned = min(earned, proofs.allowed - proofs.spent.get(_PROOF, 0))
         return max(earned, threshold(MIN_DETECTION_SECONDS, low=_AMPLE_SECONDS))
 
@@ -144,7 +144,7 @@ class SymmetryReduction:
     def _detect_if_affordable(self) -> None:
         model = self._native.system.model
         deadline = self._request.deadline
-        budget = self._request.tactics.budget
+        history = self._request.tactics.history
         node = node_domain(model)
         started = deadline.elapsed
         if node is None:
@@ -172,8 +172,8 @@ class SymmetryReduction:
             pass
 
         self._spent += allowance.spent
-        budget.proofs.charge(_PROOF, allowance.spent)
-        budget.spent += deadline.elapsed - started
+        history.proofs.charge(_PROOF, allowance.spent)
+        history.spent += deadline.elapsed - started
 
     @activity(REDUCTIONS)
     def _quotient(self, node: Domain[Any], nodes: int) -> QuotientSearch | None:
@@ -188,7 +188,7 @@ class SymmetryReduction:
         samples = None
         if unreduced is not None:
             samples = SampledStates(self._native, node, unreduced.state, unreduced.states, self._terms)
-        known = request.tactics.budget.symmetries
+        known = request.tactics.history.symmetries
         asked = tuple(predicate.name for predicate in system.predicates)
 
         def is_refuted(permutation: Permutation) -> bool:

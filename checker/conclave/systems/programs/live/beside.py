@@ -14,7 +14,7 @@ from typing import NamedTuple
 from conclave.base.channel import Channel
 from conclave.base.deadline import POLL_SECONDS, GaveUp, uninterrupted, without_deadlines
 from conclave.base.errors import ConclaveError, InternalError
-from conclave.base.scheduler import Task
+from conclave.base.scheduler import Contender
 from conclave.base.worker import Worker
 from conclave.semantics.requests.request import Request
 from conclave.systems.programs.live.behavior import LiveWorld
@@ -30,7 +30,7 @@ class _Unshrunk(NamedTuple):
     finding: LiveViolation
 
 
-class RunsBeside(Task):
+class RunsBeside(Contender):
     """What the runs had found at the last call of ``listen``.
 
     is_alone: the search is over. The runs take no turns, and pause with this process if it is a worker itself.

@@ -8,7 +8,7 @@ from copy import deepcopy
 from dataclasses import dataclass
 from typing import NamedTuple
 
-from conclave.base.deadline import Deadline, OutOfTime, deadline_scope, without_deadlines
+from conclave.base.deadline import Deadline, OutOfTime, under_deadline, without_deadlines
 from conclave.language.properties import NO_MODEL_ERROR, Property, TemporalProperty
 from conclave.semantics.results.engine_names import SIMULATE
 from conclave.semantics.results.outage import Outage
@@ -96,7 +96,7 @@ class Replayer:
 
     @contextmanager
     def _in_time(self) -> Iterator[None]:
-        with without_deadlines(), suppress(OutOfTime), deadline_scope(self.limit), without_collector():
+        with without_deadlines(), suppress(OutOfTime), under_deadline(self.limit), without_collector():
             yield
 
     def _attempts(self, found: LiveViolation | Leaderless) -> Iterator[tuple[LiveRun, Trace]]:

@@ -5,7 +5,7 @@ from contextlib import suppress
 from typing import TYPE_CHECKING
 
 from conclave.base.work import tallying
-from conclave.deciding.asking.background import Background, key_of
+from conclave.deciding.asking.ahead import JobsAhead, key_of
 from conclave.deciding.asking.log import asking
 from conclave.language.model import Model
 from conclave.semantics.results.engine_names import EXPLORER
@@ -14,25 +14,25 @@ if TYPE_CHECKING:
     from conclave.deciding.asking.task import Task
 
 
-class Ahead[T]:
+class PiecesAhead[T]:
     """Numbered pieces of work, which do not depend on each other. ``name`` is that of its row in ``--plan``."""
 
     def __init__(self, name: str, work: Callable[[int], T]) -> None:
         self._name = name
         self._work = tallying(None)(work)  # the agenda must not notice which process does it
         self._task: Task | None = None
-        self._background = Background()
+        self._ahead = JobsAhead()
 
-    def start(self, background: Background, model: Model, count: int = 1) -> None:
+    def start(self, ahead: JobsAhead, model: Model, count: int = 1) -> None:
         """Begin the first ``count`` pieces in another process, if one is available."""
 
         def attempt() -> Iterator[T]:
             with suppress(Exception):  # the work is then repeated in its turn, and meets the same exception
                 yield from map(self._work, range(count))
 
-        self._background = background
+        self._ahead = ahead
         with asking(self._name):
-            self._task = background.start_task(key_of(EXPLORER, model, self._name), model, attempt)
+            self._task = ahead.start_task(key_of(EXPLORER, model, self._name), model, attempt)
 
     def collect(self) -> list[T]:
         """Return the results so far. Call it now and then, since a full channel stops the other process."""
@@ -47,7 +47,7 @@ class Ahead[T]:
         if self._task is not None:
             while len(self.collect()) + 1 < count - len(last):
                 last.insert(0, self._work(count - len(last) - 1))
-            self._background.wait(self._task, count - len(last))
+            self._ahead.wait(self._task, count - len(last))
             self._task.stop()
         first = self.collect()[: count - len(last)]
         return [*first, *map(self._work, range(len(first), count - len(last))), *last]

@@ -24,12 +24,12 @@ from collections.abc import Callable
 from functools import partial
 
 from conclave.base.stopwatch import AUDIT, activity
-from conclave.checking.adapters.explorer.zones.ahead import Ahead
+from conclave.checking.adapters.explorer.zones.ahead import PiecesAhead
 from conclave.checking.adapters.explorer.zones.findings import AUDITS, ZoneFindings
 from conclave.checking.adapters.explorer.zones.hulls import HullFindings
 from conclave.checking.adapters.explorer.zones.temporal import Conditions
 from conclave.deciding import budgets
-from conclave.deciding.asking.background import Background
+from conclave.deciding.asking.ahead import JobsAhead
 from conclave.deciding.time_method import needs_eager_steps
 from conclave.engines.zones.audit import Visit, random_walk
 from conclave.engines.zones.eager_audit import audit_eager_steps
@@ -92,10 +92,10 @@ class EagerFindings(HullFindings):
     def _work_afterwards(self) -> float:
         return 0 if needs_eager_steps(self._request) else super()._work_afterwards
 
-    def advance(self, walks: Ahead[list[Visit]], background: Background) -> None:
+    def advance(self, walks: PiecesAhead[list[Visit]], ahead: JobsAhead) -> None:
         """Search for a slice. If the hulls end without all that they might prove, begin again without them."""
         try:
-            super().advance(walks, background)
+            super().advance(walks, ahead)
         except MemoryError:  # the other searches have their own space
             self.is_over = True
             return
@@ -111,11 +111,11 @@ class EagerFindings(HullFindings):
         known = self.verdicts.keys() | self._exact.verdicts.keys()
         return any(prop.name not in known and self._keeps(prop) for prop in self._request.selection.properties)
 
-    def decide(self, walks: Ahead[list[Visit]], background: Background) -> None:
+    def decide(self, walks: PiecesAhead[list[Visit]], ahead: JobsAhead) -> None:
         if not ZoneGraph(self.search).has_cycle_of_eager_steps():
-            super().decide(Ahead(AUDIT, partial(random_walk, self.search, self._model)), background)
+            super().decide(PiecesAhead(AUDIT, partial(random_walk, self.search, self._model)), ahead)
 
-    def _audit(self, zones: ZoneGraph, walks: Ahead[list[Visit]]) -> None:
+    def _audit(self, zones: ZoneGraph, walks: PiecesAhead[list[Visit]]) -> None:
         with activity(AUDIT):
             audit_eager_steps(zones, walks.results(AUDITS[0]))
 

@@ -12,15 +12,15 @@ from typing import Any
 
 import numpy as np
 
-from conclave.base.deadline import Cause, OutOfTime, deadline_scope
+from conclave.base.deadline import Cause, OutOfTime, under_deadline
 from conclave.base.stopwatch import AUDIT, activity
 from conclave.base.text import Text
 from conclave.base.thresholds import threshold
 from conclave.base.work import Allowance, spending
-from conclave.checking.adapters.explorer.zones.ahead import Ahead
+from conclave.checking.adapters.explorer.zones.ahead import PiecesAhead
 from conclave.checking.adapters.explorer.zones.temporal import Conditions, UnluckyLoop, ZoneRuns
 from conclave.checking.further.changing_leaders import lasting_recovery
-from conclave.deciding.asking.background import Background
+from conclave.deciding.asking.ahead import JobsAhead
 from conclave.deciding.asking.spurious import unless_spurious
 from conclave.deciding.decision import has_run
 from conclave.deciding.time_method import ROUND_DURATIONS, Fallback, time_method
@@ -164,7 +164,7 @@ class ZoneFindings:
             return self.builder.unknown(prop, Stop(Cause.INCONCLUSIVE, "a path over folded links violates it"))
         run = run_of(self._space, self._model, schedule_to(self.search, stay_in(self._space, location)))
         if prop.scope is not Scope.ALWAYS:
-            run.settle()
+            run.wait_out()
         return confirm_violation(self.builder, prop, run.trace())
 
     def failing_run(self) -> Trace:
@@ -182,11 +182,11 @@ class ZoneFindings:
 
     # After it.
 
-    def decide(self, walks: Ahead[list[Visit]], background: Background) -> None:
+    def decide(self, walks: PiecesAhead[list[Visit]], ahead: JobsAhead) -> None:
         """Audit a complete search with the walks, and decide the remaining properties on its graph."""
         runs = ZoneRuns(ZoneGraph(self.search), self._model, self._conditions, self._is_last)
         if self._is_last:
-            self._prepare_figure(runs, background)
+            self._prepare_figure(runs, ahead)
             self._audit(runs.zones, walks)
         self.runs = runs
         builder = self.builder
@@ -234,12 +234,12 @@ class ZoneFindings:
         self.undecided = []
         self.runs = None
 
-    def _prepare_figure(self, runs: ZoneRuns, background: Background) -> None:
+    def _prepare_figure(self, runs: ZoneRuns, ahead: JobsAhead) -> None:
         """Let another process find the failover time of a large graph."""
         is_large = self.search.fields.stored > threshold(MANY_ZONES, low=0)
         has_figure = self._space.automaton.timing.has_durations
         if is_large and has_figure and any(prop.function is recovery for prop, _ in self._request.selection.temporal):
-            runs.figure.start(background, self._model)
+            runs.figure.start(ahead, self._model)
 
     def _limited(self) -> AbstractContextManager[None]:
         """Return the context in which one question is put to the graph."""
@@ -249,7 +249,7 @@ class ZoneFindings:
     def _within(self, allowance: Allowance) -> Iterator[None]:
         """Raise ``Undecided`` if a question spends the allowance, or meets a path that is no run."""
         try:
-            with spending(allowance) as deadline, deadline_scope(deadline):
+            with spending(allowance) as deadline, under_deadline(deadline):
                 yield
         except NoConcreteRun, ReplayError:
             raise Undecided("a path of the zones is no run") from None
@@ -260,7 +260,7 @@ class ZoneFindings:
         finally:
             self.search.abandon()
 
-    def _audit(self, zones: ZoneGraph, walks: Ahead[list[Visit]]) -> None:
+    def _audit(self, zones: ZoneGraph, walks: PiecesAhead[list[Visit]]) -> None:
         with activity(AUDIT):
             is_folded = self._space.automaton.is_folded
             zones_per_run = _ZONES_PER_AUDIT * (4 if is_folded else 1)  # its runs are longer, and have long links

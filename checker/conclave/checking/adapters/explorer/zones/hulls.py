@@ -34,11 +34,11 @@ from typing import Any
 
 from conclave.base.thresholds import threshold
 from conclave.base.work import Allowance
-from conclave.checking.adapters.explorer.zones.ahead import Ahead
+from conclave.checking.adapters.explorer.zones.ahead import PiecesAhead
 from conclave.checking.adapters.explorer.zones.findings import ZoneFindings, in_scope
 from conclave.checking.adapters.explorer.zones.temporal import Conditions, ZoneRuns
 from conclave.deciding import budgets
-from conclave.deciding.asking.background import Background
+from conclave.deciding.asking.ahead import JobsAhead
 from conclave.deciding.claims import evidence_of
 from conclave.deciding.decision import carried
 from conclave.deciding.evidence import REPLAYED, Carries, Relation, StandIn
@@ -129,7 +129,7 @@ class HullFindings(ZoneFindings):
                 return False
         return not self.runs.at_horizon.any() or any(real.at_horizon.any() for real in self._real_runs())
 
-    def advance(self, walks: Ahead[list[Visit]], background: Background) -> None:
+    def advance(self, walks: PiecesAhead[list[Visit]], ahead: JobsAhead) -> None:
         """Search for a slice, and decide if that was the last. Raise ``FullLink`` with a real run to a model error."""
         self.verdicts |= self._exact.verdicts
         try:
@@ -144,15 +144,15 @@ class HullFindings(ZoneFindings):
         if self.search.is_finished:
             self.is_over = True
             self._exact_work_at_end = self._exact.search.seconds
-            self.decide(walks, background)
+            self.decide(walks, ahead)
 
     def progress(self) -> dict[str, Any]:
         return super().progress() | {"is_over": self.is_over, "exact_work_at_end": self._exact_work_at_end}
 
-    def restore_ending(self, progress: Mapping[str, Any], walks: Ahead[list[Visit]], background: Background) -> None:
+    def restore_ending(self, progress: Mapping[str, Any], walks: PiecesAhead[list[Visit]], ahead: JobsAhead) -> None:
         """Decide again if the restored search had finished, and stop it if it had ended in any way."""
         if self.search.is_finished:
-            self.advance(walks, background)
+            self.advance(walks, ahead)
         if progress["is_over"]:
             self.is_over = True
             self._exact_work_at_end = progress["exact_work_at_end"]
@@ -175,7 +175,7 @@ class HullFindings(ZoneFindings):
                 self._require_real_occasions(prop)
             self.verdicts[prop.name] = verdict.revise_proof(may_be_vacuous=False)
 
-    def _prepare_figure(self, runs: ZoneRuns, background: Background) -> None:
+    def _prepare_figure(self, runs: ZoneRuns, ahead: JobsAhead) -> None:
         """Keep the work in this process, where its budget counts it."""
         runs.outages.real_graphs = lambda: (real.zones for real in self._real_runs())
 

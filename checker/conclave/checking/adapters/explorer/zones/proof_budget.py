@@ -21,10 +21,10 @@ _SEARCH_SHARE = 0.5
 
 
 class ProofBudget:
-    """The share of one search. The ``Budget`` of the request carries its account over to the next."""
+    """The share of one search. The ``SearchHistory`` of the request carries its account over to the next."""
 
     def __init__(self, request: Request) -> None:
-        self._account = request.tactics.budget.proofs
+        self._account = request.tactics.history.proofs
         self._account.begin_search()
         self.postponed: set[str] = set()
         # A checkpoint is found again by its reductions.
@@ -53,7 +53,7 @@ class ProofBudget:
             return min(account.credit, account.allowed / 2 - account.spent.get(proof, 0))
         return account.credit
 
-    def settle_symmetry(self, limit: float, spent: float, has_ended: bool) -> None:
+    def charge_symmetry(self, limit: float, spent: float, has_ended: bool) -> None:
         """Record an attempt."""
         self._account.charge(SYMMETRY, spent)
         if not has_ended:

@@ -6,7 +6,7 @@ Each class says itself what it saves (``engines/zones/snapshots.py``). This modu
     saved = SavedSearch(checkpoint, request, space, has_hulls=False)  # restores the space
     exact = ZoneFindings(request, model, conditions, ZoneSearch(space))
     if saved.resumed_at is not None:
-        saved.resume(exact, None, walks, background)
+        saved.resume(exact, None, walks, ahead)
     for _ in exact.search.slices():
         saved.save_if_due(exact, None)
 """
@@ -16,11 +16,11 @@ from functools import partial
 
 from conclave.base.deadline import Cause, OutOfMemory
 from conclave.base.numerals import plural
-from conclave.checking.adapters.explorer.zones.ahead import Ahead
+from conclave.checking.adapters.explorer.zones.ahead import PiecesAhead
 from conclave.checking.adapters.explorer.zones.findings import MANY_ZONES, ZoneFindings
 from conclave.checking.adapters.explorer.zones.hulls import HullFindings
 from conclave.checking.zone_checkpoint import Snapshot, ZoneCheckpoint
-from conclave.deciding.asking.background import Background
+from conclave.deciding.asking.ahead import JobsAhead
 from conclave.engines.liveness.graph.csr import Int64Array
 from conclave.engines.zones.audit import Visit
 from conclave.engines.zones.snapshots import digest_of
@@ -71,7 +71,7 @@ class SavedSearch:
         return _HULLS in self._snapshot
 
     def resume(
-        self, exact: ZoneFindings, hulls: HullFindings | None, walks: Ahead[list[Visit]], background: Background
+        self, exact: ZoneFindings, hulls: HullFindings | None, walks: PiecesAhead[list[Visit]], ahead: JobsAhead
     ) -> None:
         """Bring new searches to the point at which they were saved."""
         searches = _by_name(exact, hulls)
@@ -83,7 +83,7 @@ class SavedSearch:
             found.verdicts |= exact.verdicts
             found.replay_violations(self._snapshot[name])
         if hulls is not None:
-            hulls.restore_ending(self._snapshot[_HULLS], walks, background)
+            hulls.restore_ending(self._snapshot[_HULLS], walks, ahead)
         self._is_restoring = False
 
     def _load_arrays(self, name: str, arrays: Mapping[str, Int64Array]) -> None:

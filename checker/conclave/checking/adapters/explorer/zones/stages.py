@@ -11,7 +11,7 @@ from conclave.base.thresholds import threshold
 from conclave.checking.adapters.explorer.zones.check import ZoneCheck, without_dead_rules
 from conclave.checking.adapters.explorer.zones.findings import MANY_ZONES
 from conclave.checking.race_limit import trials_of
-from conclave.deciding.asking.background import Background
+from conclave.deciding.asking.ahead import JobsAhead
 from conclave.deciding.asking.ledger import report_finding
 from conclave.deciding.asking.log import logged_search
 from conclave.deciding.decision import decide, has_run
@@ -36,8 +36,8 @@ class StagedCheck(ZoneCheck):
 
     approximation = Approximation.FEW_RACES
 
-    def __init__(self, request: Request, background: Background) -> None:
-        super().__init__(request.with_policy(may_use_hulls=False), background)
+    def __init__(self, request: Request, ahead: JobsAhead) -> None:
+        super().__init__(request.with_policy(may_use_hulls=False), ahead)
         self.stage = 0
         self._tested_zones = 0
         self._is_paused = False

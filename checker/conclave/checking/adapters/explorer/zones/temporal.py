@@ -16,7 +16,7 @@ import numpy as np
 from conclave.base.deadline import Cause
 from conclave.base.stopwatch import activity
 from conclave.base.text import Text
-from conclave.checking.adapters.explorer.zones.ahead import Ahead
+from conclave.checking.adapters.explorer.zones.ahead import PiecesAhead
 from conclave.checking.adapters.explorer.zones.horizon import Horizon
 from conclave.checking.adapters.explorer.zones.outages import Outages
 from conclave.checking.verdicts.excused_recovery import can_elect_after_loss
@@ -172,7 +172,9 @@ class ZoneRuns:
         outages = self.outages = Outages(zones, model)
         is_exact = not self.at_horizon.any() and not space.system.may_miss_horizon and not zones.search.omits_races
         is_folded = space.automaton.is_folded
-        self.figure = Ahead(_FAILOVER, lambda _: outages.upper_bound() if is_folded else outages.failover(is_exact))
+        self.figure = PiecesAhead(
+            _FAILOVER, lambda _: outages.upper_bound() if is_folded else outages.failover(is_exact)
+        )
 
         occasions = _occasions(space.system)
         wanted = [space.system.compile_predicate(one.__name__, one) for one in occasions]

@@ -1,4 +1,4 @@
-"""The supervisor runs tasks with any number of cores, within the memory, and leaves none behind."""
+"""The runner runs tasks with any number of cores, within the memory, and leaves none behind."""
 
 import os
 import sys
@@ -13,8 +13,8 @@ from conclave.base.errors import InternalError
 from conclave.checking.dispatch import dispatch
 from conclave.checking.run_engine import run_engine
 from conclave.checking.scopes.report import Answer, Report
+from conclave.deciding.asking.runner import Runner
 from conclave.deciding.asking.search import FoldedSearch
-from conclave.deciding.asking.supervisor import Supervisor
 from conclave.deciding.evidence import THE_MODEL
 from conclave.semantics.requests.request import Request
 from tests.checking.agenda.pacing import guess, only
@@ -26,16 +26,16 @@ MODEL = define(SLIPS.format(claim="self.slipped < 1"))["Slips"]()
 any_cores = pytest.mark.parametrize("threads", [1, 2])
 
 
-def supervising(threads, memory=1 << 32):
-    return Supervisor(Request(MODEL, threads=threads, memory=memory, is_single=True)).supervising()
+def in_charge(threads, memory=1 << 32):
+    return Runner(Request(MODEL, threads=threads, memory=memory, is_single=True)).in_charge()
 
 
 @pytest.mark.quick
 @any_cores
 def test_tasks_stay_in_this_process_only_with_one_thread(threads):
-    with supervising(threads) as supervisor:
-        tasks = [supervisor.task(lambda: iter([os.getpid()]), MODEL) for _ in range(3)]
-        supervisor.finish(tasks)
+    with in_charge(threads) as runner:
+        tasks = [runner.task(lambda: iter([os.getpid()]), MODEL) for _ in range(3)]
+        runner.finish(tasks)
     assert [task.values[0] == os.getpid() for task in tasks] == [threads == 1] * 3
 
 
@@ -48,19 +48,19 @@ def test_an_endless_task_ends_with_the_time(threads):
 
     polls = count()
     older = set(threading.enumerate())
-    with supervising(threads) as supervisor:
-        task = supervisor.task(work, MODEL)
+    with in_charge(threads) as runner:
+        task = runner.task(work, MODEL)
         deadline = Deadline(is_needless=lambda: bool(task.values) and next(polls) > 3)
         with pytest.raises(OutOfTime), interruptible(deadline):
-            supervisor.finish([task])
+            runner.finish([task])
     assert task.values == ["begun"] and not task.is_alive
     assert set(threading.enumerate()) <= older
 
 
 @any_cores
 def test_a_bug_in_a_task_is_raised(threads):
-    with supervising(threads) as supervisor, pytest.raises(InternalError, match="ZeroDivisionError"):
-        supervisor.finish([supervisor.task(lambda: iter([1 // 0]), MODEL)])
+    with in_charge(threads) as runner, pytest.raises(InternalError, match="ZeroDivisionError"):
+        runner.finish([runner.task(lambda: iter([1 // 0]), MODEL)])
 
 
 @pytest.mark.skipif(sys.platform != "linux", reason="needs /proc")
@@ -75,15 +75,15 @@ def test_a_worker_that_exceeds_the_memory_is_evicted_and_repeated_here():
             time.sleep(0.02)
         yield len(ballast)
 
-    with supervising(2, memory=300 << 20) as supervisor:
-        task = supervisor.task(work, MODEL)
-        supervisor.finish([task])
+    with in_charge(2, memory=300 << 20) as runner:
+        task = runner.task(work, MODEL)
+        runner.finish([task])
     assert task.values == ["first", 0]
 
 
 def test_more_memory_never_gives_a_search_less():
     limits = [megabytes << 20 for megabytes in range(1, 600, 7)]
-    shares = [Supervisor(Request(MODEL, memory=limit, is_single=True)).search_memory for limit in limits]
+    shares = [Runner(Request(MODEL, memory=limit, is_single=True)).search_memory for limit in limits]
     assert shares == sorted(shares) and shares[0] == limits[0] and shares[-1] < limits[-1]
 
 

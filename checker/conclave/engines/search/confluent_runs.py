@@ -28,7 +28,7 @@ _MIN_SAVING_SHARE = 0.2
 """The reduction pays off if it saves something at this share of their steps."""
 
 
-def with_eager_steps(
+def with_confluent_steps(
     native: NativeSystem, stored: Sequence[CellState], labels: NDArray[np.uint32]
 ) -> tuple[list[CellState], NDArray[np.uint32]]:
     """Return the steps that a path of stored states stands for: the state before each, and the labels."""
@@ -46,27 +46,27 @@ def with_eager_steps(
     for state, label in zip(stored, labels.tolist(), strict=False):
         is_horizon = system.rules[system.block_of(label).rule] in HORIZONS  # such a transition is no step of the model
         after = state if is_horizon else take(state, label)
-        for eager in eager_labels(native, native.layout.pack(state), native.layout.pack(after)):
-            after = take(after, eager)
+        for confluent in confluent_labels(native, native.layout.pack(state), native.layout.pack(after)):
+            after = take(after, confluent)
     return sources, np.array(taken, np.uint32)
 
 
-def eager_labels(native: NativeSystem, stored: Words, successor: Words) -> list[int]:
-    """Return the labels of the eager steps that follow a step from a stored state."""
+def confluent_labels(native: NativeSystem, stored: Words, successor: Words) -> list[int]:
+    """Return the labels of the confluent steps that follow a step from a stored state."""
     import numpy as np
 
-    from conclave.semantics.native.eager import MAX_EAGER_RUN
+    from conclave.semantics.native.confluent import MAX_CONFLUENT_RUN
 
-    settle = ctypes.CFUNCTYPE(ctypes.c_int64, *[ctypes.c_void_p] * 4)(native.address("settle"))
-    labels = np.empty(MAX_EAGER_RUN, np.uint32)
+    forward = ctypes.CFUNCTYPE(ctypes.c_int64, *[ctypes.c_void_p] * 4)(native.address("forward"))
+    labels = np.empty(MAX_CONFLUENT_RUN, np.uint32)
     kinds = np.zeros(native.system.labels + 1, np.uint32)
-    arrays = stored.copy(), successor.copy(), labels, kinds  # copies, since ``settle`` works in place
-    count = settle(*(array.ctypes.data for array in arrays))
+    arrays = stored.copy(), successor.copy(), labels, kinds  # copies, since ``forward`` works in place
+    count = forward(*(array.ctypes.data for array in arrays))
     return list(map(int, labels[:count]))
 
 
 def reduction_pays_off(native: NativeSystem, search: MemorySearch) -> bool | None:
-    """Return whether many steps from sampled states are put off or followed by eager ones; None for too few states."""
+    """Return whether many sampled steps are put off or followed by confluent ones; None for too few states."""
     if search.states < _MIN_STATES:
         return None
     import numpy as np
@@ -83,7 +83,9 @@ def reduction_pays_off(native: NativeSystem, search: MemorySearch) -> bool | Non
         if full and reduced:
             edges = zip(*full, strict=True)
             taken = reduced[1]
-            is_saving += [label not in taken or bool(eager_labels(native, state, target)) for target, label in edges]
+            is_saving += [
+                label not in taken or bool(confluent_labels(native, state, target)) for target, label in edges
+            ]
     return sum(is_saving) >= _MIN_SAVING_SHARE * len(is_saving)
 
 

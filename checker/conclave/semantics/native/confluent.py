@@ -1,7 +1,7 @@
-"""Emits ``reduced_step``, the successor function that goes on with eager steps (``engines/confluence/conditions.py``).
+"""Emits ``reduced_step``, a successor function that also takes confluent steps (``engines/confluence/conditions.py``).
 
 The conditions are decision diagrams in a constant table, which one small loop walks: as code, they would take LLVM
-longer to compile than the search takes. A stored state has no eager step, so only those steps and resets are tried
+longer to compile than the search takes. A stored state has no confluent step, so only those steps and resets are tried
 that read a cell which has changed since. They are *pending*, each as a bit of one word.
 """
 
@@ -19,8 +19,8 @@ from conclave.semantics.native.queues import WORD
 from conclave.semantics.transitions.expr import Terms, cells_in
 from conclave.semantics.transitions.system import HAS_HEAD, Condition, TransitionSystem
 
-MAX_EAGER_RUN = 256
-"""After this many eager steps in a row, the state is stored. They may form a cycle."""
+MAX_CONFLUENT_RUN = 256
+"""After this many confluent steps in a row, the state is stored. They may form a cycle."""
 _MAX_UNCHECKED_TASKS = 4
 """Trying this many tasks in vain is cheaper than finding out which cells a step has really changed."""
 
@@ -96,7 +96,7 @@ end:
 }}
 """
 
-SETTLED_STEP = """
+FORWARDED_STEP = """
 define i64 @{name}(ptr %state, ptr %out, ptr %labels, i64 %skip, ptr %kinds) {{
 entry:
   %taken = alloca [{run} x i32]
@@ -109,7 +109,7 @@ test:
   br i1 %has_more, label %body, label %end
 body:
   %successor = getelementptr [{words} x i64], ptr %out, i64 %k
-  %steps = call i64 @settle(ptr %state, ptr %successor, ptr %taken, ptr %kinds)
+  %steps = call i64 @forward(ptr %state, ptr %successor, ptr %taken, ptr %kinds)
   %next = add i64 %k, 1
   br label %test
 end:
@@ -117,7 +117,7 @@ end:
 }}
 """
 
-_SETTLE_START = """%second = alloca [{words} x i64]
+_FORWARD_START = """%second = alloca [{words} x i64]
   %pending = alloca i64
   %changed = call fastcc i64 @affected(ptr %parent, ptr %first)
   %at_first = or i64 %changed, {initially}
@@ -137,7 +137,7 @@ next:
   %others = and i64 %tasks, %lowered
   store i64 %others, ptr %pending"""
 
-_SETTLE_END = """
+_FORWARD_END = """
 taken:
   %new_count = add i64 %count, 1
   br label %turn
@@ -156,18 +156,18 @@ def add_reduced_step(
 ) -> None:
     """Emit two functions like ``step``. If ``skip`` is not 0, only their labels are right.
 
-    ``settled_step`` settles all successors; ``reduced_step`` those of a stubborn set, if there is one.
+    ``forwarded_step`` forwards all successors; ``reduced_step`` those of a stubborn set, if there is one.
 
-    ``int64 settle(const uint64* parent, uint64* state, uint32* labels, const uint32* kinds)`` resets cells and takes
-    eager steps in place, writes their labels and returns their number. It takes no step with a model error.
+    ``int64 forward(const uint64* parent, uint64* state, uint32* labels, const uint32* kinds)`` resets cells and takes
+    confluent steps in place, writes their labels and returns their number. It takes no step with a model error.
 
-    chunks: for each eager instance, the function that takes it alone.
+    chunks: for each confluent instance, the function that takes it alone.
     """
-    _SettleEmitter(module, system, layout, chunks).write()
+    _ForwardEmitter(module, system, layout, chunks).write()
     _add_stubborn_process(module, system, layout)
     _add_stubborn_step(module, system)
-    for name, step in (("settled_step", "step"), ("reduced_step", "stubborn_step")):
-        module.define(SETTLED_STEP.format(name=name, step=step, run=MAX_EAGER_RUN, words=layout.words))
+    for name, step in (("forwarded_step", "step"), ("reduced_step", "stubborn_step")):
+        module.define(FORWARDED_STEP.format(name=name, step=step, run=MAX_CONFLUENT_RUN, words=layout.words))
 
 
 def _add_stubborn_process(module: ModuleBuilder, system: TransitionSystem, layout: StateLayout) -> None:
@@ -211,8 +211,8 @@ def _add_stubborn_step(module: ModuleBuilder, system: TransitionSystem) -> None:
     module.add(function)
 
 
-class _SettleEmitter:
-    """Emits ``settle``, which always takes the first pending task: resets come before steps.
+class _ForwardEmitter:
+    """Emits ``forward``, which always takes the first pending task: resets come before steps.
 
     A step writes its successor to the spare state, which then becomes the current one.
     """
@@ -225,12 +225,12 @@ class _SettleEmitter:
         self._layout = layout
         self._chunks = chunks
         self._reduction = system.reduction
-        self._function = FunctionBuilder(module, "i64 @settle(ptr %parent, ptr %first, ptr %labels, ptr %kinds)")
+        self._function = FunctionBuilder(module, "i64 @forward(ptr %parent, ptr %first, ptr %labels, ptr %kinds)")
 
         reads = [{*values, *(decision.cell for decision in condition)} for condition, values in self._reduction.resets]
         for index in chunks:
             step = system.instances[index]
-            condition = self._reduction.eager[index]
+            condition = self._reduction.confluent[index]
             reads.append({*cells_in([step.guard, step.error]), *(decision.cell for decision in condition)})
 
         # The pending tasks must fit in one word. If there are too many, neighbors share a bit and are tried in turn.
@@ -254,8 +254,8 @@ class _SettleEmitter:
         steps = dict(enumerate(self._chunks, len(resets)))
         self._define_helpers()
 
-        initially = self._mask(task for task, index in steps.items() if index in self._reduction.initially_eager)
-        function.emit_void(_SETTLE_START.format(words=words, run=MAX_EAGER_RUN, initially=const_i64(initially)))
+        initially = self._mask(task for task, index in steps.items() if index in self._reduction.initially_confluent)
+        function.emit_void(_FORWARD_START.format(words=words, run=MAX_CONFLUENT_RUN, initially=const_i64(initially)))
         tasks = range(len(resets) + len(steps))
         cases = " ".join(f"i64 {bit}, label %task{task}" for bit, task in enumerate(tasks[:: self._tasks_per_bit]))
         function.emit_void(f"switch i64 %bit, label %end [ {cases} ]")
@@ -269,7 +269,7 @@ class _SettleEmitter:
             else:
                 self._emit_reset(*resets[task], following)
 
-        function.emit_void(_SETTLE_END.format(bytes=8 * words))
+        function.emit_void(_FORWARD_END.format(bytes=8 * words))
         function.module.add(function)
 
     def _define_helpers(self) -> None:
@@ -318,7 +318,7 @@ class _SettleEmitter:
         link = system.block_of(system.instances[index].label).queue
         if link is not None and isinstance(system.cells[link].leaf, FifoLeaf):
             self._function.continue_if(_has_head(function, self._layout, link), following)
-        self._function.continue_if(emit_condition(function, self._reduction.eager[index], self._layout), following)
+        self._function.continue_if(emit_condition(function, self._reduction.confluent[index], self._layout), following)
 
         arguments = "ptr %state, ptr %spare, ptr %label, i64 0, ptr %kinds, i64 0, i64 0"
         counts = function.emit(f"call fastcc {{ i64, i64 }} {self._chunks[index]}({arguments})")

@@ -1,4 +1,4 @@
-"""The background saves this process work, and changes no verdict."""
+"""Jobs that run ahead save this process work, and change no verdict."""
 
 import os
 import signal
@@ -13,9 +13,9 @@ from conclave.base.deadline import Deadline
 from conclave.checking.beyond import revision
 from conclave.checking.run_engine import run_engine
 from conclave.deciding import budgets
-from conclave.deciding.asking import background
+from conclave.deciding.asking import ahead
 from conclave.deciding.asking.log import recording
-from conclave.deciding.asking.supervisor import Supervisor
+from conclave.deciding.asking.runner import Runner
 from conclave.models.raft import Raft
 from conclave.refuting.walks import look
 from conclave.semantics.requests.request import Request
@@ -72,7 +72,7 @@ def test_the_unbounded_copy_is_not_searched_again(tmp_path):
     with recording() as log:
         _, notes = summary(draft(tmp_path, DUEL, appoints="True"), ["termination"], may_fork=True)
     assert any("termination: proved beyond the horizon" in note for note in notes)
-    assert [entry.is_in_background for entry in log if entry.question == "beyond the horizon"] == [False]
+    assert [entry.is_in_worker for entry in log if entry.question == "beyond the horizon"] == [False]
 
 
 def test_no_walks_begin_if_the_counters_stay_close(tmp_path):
@@ -97,7 +97,7 @@ class Modest(Raft):
 @pytest.mark.soundness
 @pytest.mark.parametrize("max_states", [10**6, middle(0)])
 @pytest.mark.parametrize(("quorum", "outcome"), [(1, Outcome.VIOLATED), middle(2, Outcome.HOLDS)])
-def test_rivals_in_the_background_count_although_another_invariant_fails(quorum, outcome, max_states, monkeypatch):
+def test_rivals_that_run_ahead_count_although_another_invariant_fails(quorum, outcome, max_states, monkeypatch):
     monkeypatch.setattr("conclave.deciding.budgets.COMPETITION_STATES", max_states)
     request = Request(Modest(n=3, quorum=quorum), properties=["uniqueness", "nobody leads"], threads=2, may_fork=True)
     with recording() as log:
@@ -105,7 +105,7 @@ def test_rivals_in_the_background_count_although_another_invariant_fails(quorum,
     assert result.verdict("uniqueness").outcome is outcome
     assert result.violated["nobody leads"].trace.model.parameters["early_timeouts"] == 0
     searches = [entry for entry in log if (entry.question, entry.engine) == ("competing candidates", "explorer")]
-    assert [entry.is_in_background for entry in searches] == [True]
+    assert [entry.is_in_worker for entry in searches] == [True]
 
 
 def test_the_look_takes_its_own_walks_if_the_worker_is_killed(tmp_path, monkeypatch):
@@ -120,7 +120,7 @@ def test_a_worker_brings_back_what_it_has_found_within_the_time_limit(tmp_path):
         return Run(request.model, f"{request.deadline.remaining} s left", {}, ())
 
     request = Request(draft(tmp_path, DUEL), deadline=Deadline(0), threads=2, may_fork=True)
-    with background.Background(Supervisor(request, clock=lambda: 0)) as jobs:
+    with ahead.JobsAhead(Runner(request, clock=lambda: 0)) as jobs:
         jobs.start_search(request, ask)
         assert jobs.search(request, lambda *_: None).name == "0.0 s left"
 

@@ -2,12 +2,12 @@
 
 * Cores. A task runs in a worker. With ``--threads 1``, it takes turns with the main search in this process.
 * Memory. A search gets the limit, less a reserve for Python and the compilers. If all processes together come near the
-  limit, tasks are *evicted*: they lose their runner, but keep their values. So a task never costs the main search its
+  limit, tasks are *evicted*: they lose their worker, but keep their values. So a task never costs the main search its
   memory. If the check needs an evicted task after all, ``finish`` repeats it in this process.
 * Machines. With ``--cluster``, the attempts of a timed check also get workers on Ray (``cluster.py``).
 * Time. What goes by ``--seconds`` reads ``elapsed``, so a test can give its own clock.
 
-The supervisor has no thread. It acts whenever the check polls a deadline.
+The runner has no thread. It acts whenever the check polls a deadline.
 """
 
 from __future__ import annotations
@@ -38,10 +38,10 @@ Work = Callable[[], Iterator[object]]
 _POLL_SECONDS = 0.02
 """A process allocates some megabytes in this time."""
 
-_ACTIVE: ContextVar[Supervisor | None] = ContextVar("supervisor", default=None)
+_ACTIVE: ContextVar[Runner | None] = ContextVar("runner", default=None)
 
 
-class Supervisor:
+class Runner:
     """Supervises one check, and the checks of wider limits within it.
 
     clock: returns the seconds since the start of the check.
@@ -72,13 +72,13 @@ class Supervisor:
         self._is_busy = False
 
     @classmethod
-    def of(cls, request: Request) -> Supervisor:
-        """Return the supervisor of the check that is under way, or else a new one."""
+    def of(cls, request: Request) -> Runner:
+        """Return the runner of the check that is under way, or else a new one."""
         active = _ACTIVE.get()
         return active if active is not None and active._thread == current_thread_id() else cls(request)
 
     @contextmanager
-    def supervising(self) -> Iterator[Supervisor]:
+    def in_charge(self) -> Iterator[Runner]:
         """Supervise the checks in the block. Blocks nest, and no task outlives the outermost one."""
         if _ACTIVE.get() is self:
             yield self
@@ -128,7 +128,7 @@ class Supervisor:
         return task
 
     def launch(self, task: Task) -> None:
-        """Give a task a paused runner, if the memory and the system allow one. No compilation may be under way."""
+        """Give a task a paused worker, if the memory and the system allow one. No compilation may be under way."""
         self._evict_cluster()
         if self._lacks_memory():
             return
@@ -157,7 +157,7 @@ class Supervisor:
             check_deadlines()
             if waiting and len(running) < self.cores:
                 task = waiting.pop(0)
-                if task.runner is None and task.started is None:
+                if task.worker is None and task.started is None:
                     self.launch(task)
                 task.set_paused(False)
                 running.append(task)
@@ -166,7 +166,7 @@ class Supervisor:
             running = [task for task in running if task.is_alive]
 
         for task in tasks:
-            if task.runner is None and not until():
+            if task.worker is None and not until():
                 self._finish_here(task, until)
 
     def _finish_here(self, task: Task, until: Callable[[], bool]) -> None:
@@ -271,7 +271,7 @@ def _next_time(started: float) -> float:
 
 def stated_memory(request: Request) -> int:
     """Return the limit that the user has given, of which a search within the check gets ``request.memory``."""
-    return request.memory + Supervisor.of(request).reserved_memory
+    return request.memory + Runner.of(request).reserved_memory
 
 
 def detached(request: Request) -> Request:

@@ -18,7 +18,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 from conclave.base.deadline import OutOfTime, interruptible
 from conclave.deciding.asking.follow_up import GRACE_SECONDS, Ask
-from conclave.deciding.asking.supervisor import Supervisor, Work, detached
+from conclave.deciding.asking.runner import Runner, Work, detached
 from conclave.language.data.sizes import size_overrides
 from conclave.language.data.variant import Variant, variant_of
 from conclave.language.model import Model
@@ -54,30 +54,30 @@ class Job[T](NamedTuple):
     work: Callable[[], T]
 
 
-class Background:
-    """The jobs of one plan or search, which end with a ``with`` block. Without a supervisor, no job starts."""
+class JobsAhead:
+    """The jobs of one plan or search, which end with a ``with`` block. Without a runner, no job starts."""
 
-    def __init__(self, supervisor: Supervisor | None = None) -> None:
-        self._supervisor = supervisor
+    def __init__(self, runner: Runner | None = None) -> None:
+        self._runner = runner
         self._tasks: dict[Key, Task] = {}
         self._searches: dict[Key, Request] = {}
 
     @classmethod
-    def of(cls, request: Request) -> Background:
-        supervisor = Supervisor.of(request)
-        return cls(supervisor if request.tactics.may_fork and supervisor.cores > 1 else None)
+    def of(cls, request: Request) -> JobsAhead:
+        runner = Runner.of(request)
+        return cls(runner if request.tactics.may_fork and runner.cores > 1 else None)
 
     @property
     def is_available(self) -> bool:
-        return self._supervisor is not None
+        return self._runner is not None
 
-    def __enter__(self) -> Background:
+    def __enter__(self) -> JobsAhead:
         return self
 
     def __exit__(self, *problem: object) -> None:
-        if self._supervisor is not None:
+        if self._runner is not None:
             for task in self._tasks.values():
-                self._supervisor.release(task)
+                self._runner.release(task)
 
     def start(self, job: Job[Any]) -> None:
         def work() -> Iterator[object]:
@@ -88,19 +88,19 @@ class Background:
 
     def start_task(self, key: Key, model: Model, work: Work) -> Task | None:
         """Start work in place of any with this key. Return None if no core is idle."""
-        if self._supervisor is None:
+        if self._runner is None:
             return None
         if earlier := self._tasks.pop(key, None):
-            self._supervisor.release(earlier)
-        task = self._tasks[key] = self._supervisor.task(work, model, key.engine)
-        self._supervisor.launch(task)
+            self._runner.release(earlier)
+        task = self._tasks[key] = self._runner.task(work, model, key.engine)
+        self._runner.launch(task)
         task.set_paused(False)
         return task
 
     def wait(self, task: Task, count: float = inf) -> None:
         """Wait until a task has so many values, or has ended. Raises like ``check_deadlines``."""
-        assert self._supervisor is not None
-        self._supervisor.wait(task, until=lambda: len(task.values) >= count)
+        assert self._runner is not None
+        self._runner.wait(task, until=lambda: len(task.values) >= count)
 
     def has_answered(self, key: Key) -> bool:
         return key in self._tasks and bool(self._tasks[key].collect())
@@ -122,13 +122,13 @@ class Background:
         """Return the explorer's answer. A search that was started for more properties has it, too."""
         job = _search_job(request, ask)
         started = self._searches.get(job.key)
-        if self._supervisor is None or started is None or not {*request.properties} <= {*started.properties}:
+        if self._runner is None or started is None or not {*request.properties} <= {*started.properties}:
             return job.work()
 
         with suppress(OutOfTime), interruptible(request.deadline):
             self.answer(job.key)
         # A job ends at the time limit, or with a sample after it. Without this wait, its violations would not arrive.
-        with interruptible(self._supervisor.after(GRACE_SECONDS)):
+        with interruptible(self._runner.after(GRACE_SECONDS)):
             found: Run | None = self.answer(job.key)
         if found is None:
             return job.work()
