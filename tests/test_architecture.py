@@ -18,7 +18,8 @@ from tests.trusted_core import CORE_FOR_SYSTEMS, DOORS, TOOL_ENTRIES, TOOLS, is_
 
 TOP = Path(__file__).parent.parent
 
-CHECKER = ("base", "language", "semantics", "engines", "checking", "refuting", "explaining")
+WAY_TO_A_VERDICT = ("loading", "deciding", "refuting", "diagnosing", "checking", "explaining")
+CHECKER = ("base", "language", "semantics", "engines", *WAY_TO_A_VERDICT)
 """The layers that check a model. They know nothing of real code, suites and commands."""
 
 
@@ -150,8 +151,7 @@ def test_every_module_has_a_place_in_the_order() -> None:
 def test_imports_point_one_way() -> None:
     ranks = {name: rank for name in modules() if (rank := rank_of(name)) is not None}
     edges = [(low, high) for low, high in import_graph().edges if low in ranks and high in ranks]
-    upward = [(low, high) for low, high in edges if ranks[high] > ranks[low]]
-    assert [f"{low} imports {high}" for low, high in upward if modules()[high].file not in DOORS] == []
+    assert [f"{low} imports {high}" for low, high in edges if ranks[high] > ranks[low]] == []
 
 
 def names_imported(by: Callable[[str], bool], parts: Iterable[str]) -> dict[str, set[str]]:
@@ -200,31 +200,40 @@ def test_the_core_stays_small() -> None:
     assert lines_of("core") < 70_000
 
 
-PARTS_OF_CHECKING = (
-    "budgets loading engine evidence decision claims time_method tick_features questions offsets suspend_lengths "
-    "cutoffs lifted race_limit settled_start knowledge asking timing sizes verdicts dispatch quantitative beyond "
-    "further scopes plan drift timed_cluster zone_checkpoint run_engine isolated_failover "
-    "adapters settings verify_certificate"
-)
+PARTS = {
+    "deciding": (
+        "budgets evidence decision claims time_method questions offsets suspend_lengths cutoffs knowledge asking "
+        "timing sizes lifted violations"
+    ),
+    "checking": (
+        "engine tick_features race_limit settled_start sizing verdicts dispatch quantitative beyond further scopes "
+        "plan agenda drift timed_cluster zone_checkpoint run_engine isolated_failover adapters settings "
+        "verify_certificate"
+    ),
+}
 
 
-def test_the_parts_of_checking_import_one_way() -> None:
-    """The exception is the registry, which finds the engines."""
-    order = PARTS_OF_CHECKING.split()
-    edges = (edge for edge in import_graph().edges if all(name.startswith("conclave.checking.") for name in edge))
-    parts = {(importer.split(".")[2], imported.split(".")[2]) for importer, imported in edges}
-    assert {(low, high) for low, high in parts if order.index(low) < order.index(high)} == {("engine", "adapters")}
+def test_the_parts_of_deciding_and_checking_import_one_way() -> None:
+    """The exception is the registry, which finds the engines: they ask each other by name."""
+    upward = set()
+    for layer, listed in PARTS.items():
+        order = listed.split()
+        edges = (edge for edge in import_graph().edges if all(name.startswith(f"conclave.{layer}.") for name in edge))
+        parts = {(importer.split(".")[2], imported.split(".")[2]) for importer, imported in edges}
+        upward |= {(low, high) for low, high in parts if order.index(low) < order.index(high)}
+    assert upward == {("engine", "adapters")}
 
 
 MAKERS_OF_ANSWERS = (
-    "adapters/",
-    "verdicts/",
-    "sizes/sizing.py",
-    "sizes/saturation.py",
-    "asking/spurious.py",
-    "asking/unknown.py",
-    "asking/background.py",
-    "beyond/unbounded_search.py",
+    "deciding/violations.py",
+    "checking/adapters/",
+    "checking/verdicts/",
+    "checking/sizing.py",
+    "deciding/sizes/saturation.py",
+    "deciding/asking/spurious.py",
+    "deciding/asking/unknown.py",
+    "deciding/asking/ahead.py",
+    "checking/beyond/unbounded_search.py",
     "refuting/walks/findings.py",
     "refuting/saved/replaying.py",
 )
@@ -237,11 +246,11 @@ def edits_verdicts(text: str) -> bool:
 
 def test_only_the_decision_revises_the_answer_of_an_engine() -> None:
     """Afterwards, a counterexample may only be exchanged for a simpler one, or get others beside it."""
-    files = files_below("checking", "refuting", "explaining")
+    files = files_below(*WAY_TO_A_VERDICT)
     with_verdicts = (one for one in files if not one.file.startswith("explaining/why/"))  # its outcomes are of steps
-    editors = {one.file.removeprefix("checking/") for one in with_verdicts if edits_verdicts(one.text)}
+    editors = {one.file for one in with_verdicts if edits_verdicts(one.text)}
     others = {file for file in editors if not file.startswith(MAKERS_OF_ANSWERS)}
-    assert others == {"decision.py", "explaining/shrinking/simplification.py", "explaining/several/listing.py"}
+    assert others == {"deciding/decision.py", "explaining/shrinking/simplification.py", "explaining/several/listing.py"}
 
 
 def functions_that_call(is_wanted: Callable[[ast.Call], bool], word: str) -> set[str]:
@@ -299,7 +308,7 @@ def test_the_decision_asks_no_engine_and_no_clock() -> None:
 
 
 def test_no_verdict_depends_on_the_number_of_a_version() -> None:
-    files = files_below("checking", "refuting", "explaining")
+    files = files_below(*WAY_TO_A_VERDICT)
     deciding = (one for one in files if not one.file.startswith("loading/"))
     assert [one.file for one in deciding if re.search(r'"0\.\d+\.\d+"|version_key', one.text)] == []
 
@@ -445,7 +454,9 @@ def test_a_long_module_says_what_it_is_for_and_how_it_works() -> None:
 
 VAGUE_CLASS_NAMES = ("Answer", "Answers", "Entry", "Finding", "Question", "Race", "Sample")
 """Each would fit several classes, so a class says which one it is, as ``WhyQuestion`` does."""
-UNIQUE_CLASS_NAMES = r"\w+(Answers?|Question)|Attempt|Contest|Findings|Portfolio|Relation|Rerun|StandIn\w*|Trial"
+UNIQUE_CLASS_NAMES = (
+    r"\w+(Answers?|Question)|Attempt|Contest|Ledger|Portfolio|Relation|Rerun|Runner|StandIn\w*|Task|Trial"
+)
 
 
 def test_the_name_of_a_central_class_has_one_meaning() -> None:

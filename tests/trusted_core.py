@@ -5,7 +5,7 @@ A path stands for all files that begin with it, unless a longer path names them.
 
 from typing import NamedTuple
 
-TRUSTED_CORE = ("base/", "language/", "semantics/", "checking/", "specs/election.py")
+TRUSTED_CORE = ("base/", "language/", "semantics/", "loading/", "deciding/", "checking/", "specs/election.py")
 """What every proof trusts: the meaning of a model, its translation, and the way from a request to its verdicts."""
 
 TOOLS = {
@@ -17,6 +17,7 @@ TOOLS = {
         "engines/probability/",
         "engines/confluence/",
         "engines/counterexamples/",
+        "deciding/violations.py",
         "checking/adapters/",
         "checking/verdicts/",
         "checking/quantitative/",
@@ -46,7 +47,7 @@ TOOLS = {
 }
 """A proof also trusts the tools that have made it."""
 
-UNTRUSTED = ("refuting/", "explaining/")
+UNTRUSTED = ("refuting/", "diagnosing/", "explaining/", "engines/counterexamples/wording.py")
 
 
 def part_of(file: str) -> str | None:
@@ -135,9 +136,9 @@ CORE_FOR_SYSTEMS = {
         "annotations cache channel cores deadline errors exact lazy_imports locks masking numerals replace_file "
         "scheduler shrinking stack syntax text tracing waiting work worker worker_pool"
     ),
-    "checking": "budgets cutoffs",
-    "checking/asking": "fault_kinds unknown",
-    "checking/timing": "common_start",
+    "deciding": "budgets cutoffs",
+    "deciding/asking": "fault_kinds unknown",
+    "deciding/timing": "common_start",
     "engines/liveness": "run_graph",
     "engines/liveness/graph": "scc",
     "engines/search": "exploration",

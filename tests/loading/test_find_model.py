@@ -18,6 +18,7 @@ from tests.editing import edited
 EXAMPLES = Path(__file__).parents[1] / "examples" / "coin.py"
 
 
+@pytest.mark.quick
 def test_shipped_names() -> None:
     known = shipped_models()
     assert known["chang-roberts"] is ChangRoberts

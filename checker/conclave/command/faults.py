@@ -1,6 +1,6 @@
 """``conclave faults MODEL [name=value ...]``: check a model without faults, and with one of each.
 
-``diagnosing/faults/`` chooses the rows and checks them, and ``show_faults.py`` prints the table. This module reads the
+``regression/faults/`` chooses the rows and checks them, and ``show_faults.py`` prints the table. This module reads the
 arguments, and writes the files that they ask for.
 """
 

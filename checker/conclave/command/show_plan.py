@@ -8,7 +8,7 @@ from conclave.semantics.results.verdict import Run
 
 _HEADINGS = ("question", "engine", "searched", "time", "", "answer", "with")
 _ALIGNMENTS = "<<>><<<"
-_BACKGROUND = "*"
+_IN_WORKER = "*"
 
 
 def plan_table(entries: Sequence[PlanEntry], activities: Mapping[str, float], total: float) -> str:
@@ -18,7 +18,7 @@ def plan_table(entries: Sequence[PlanEntry], activities: Mapping[str, float], to
     rows += ((name, "", "", f"{seconds:.1f} s", "", "", "") for name, seconds in times.items())
     lines = _align(rows, _ALIGNMENTS)
     if any(entry.is_in_worker for entry in entries):
-        lines.append(f"{_BACKGROUND} in the background, beside other rows")
+        lines.append(f"{_IN_WORKER} in a worker, so its time overlaps that of other rows")
     return "\n".join(lines)
 
 
@@ -41,7 +41,7 @@ def _align(rows: Sequence[Sequence[str]], alignments: str) -> list[str]:
 
 def _row(entry: PlanEntry, first: PlanEntry) -> tuple[str, ...]:
     states = "" if entry.states is None else plural(entry.states, entry.unit)
-    mark = _BACKGROUND if entry.is_in_worker else ""
+    mark = _IN_WORKER if entry.is_in_worker else ""
     answer = entry.answer or "no answer"
     return entry.question, entry.engine, states, f"{entry.seconds:.1f} s", mark, answer, _variant(entry, first)
 

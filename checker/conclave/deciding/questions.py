@@ -2,8 +2,8 @@
 
 The first question is the model as it is bound. If its early timeouts are left open, further ones follow with more of
 them. ``checking/plan.py`` asks each of these, and beyond its horizon, too. So the states of the bound model do not
-settle a
-verdict: a command gets its verdicts from ``run_engine``, and whatever it reads off a graph, it limits to that question.
+decide a verdict: a command gets its verdicts from ``run_engine``, and whatever it reads off a graph, it limits to that
+question.
 """
 
 from dataclasses import dataclass, replace

@@ -158,7 +158,7 @@ def method_of_timed_runs(request: Request) -> TimeMethod:
 
 
 def method_on_one_machine(request: Request, engine: str = EXPLORER) -> TimeMethod:
-    """Return the method with which a check begins in spite of ``--cluster``, which takes only its side searches."""
+    """Return the method with which a check begins in spite of ``--cluster``, which takes only its attempts."""
     options = {name: value for name, value in request.options.items() if name != "cluster"}
     return time_method(request.with_options(options), engine)
 

@@ -1,4 +1,4 @@
-"""A side search inherits steps, proofs and sizes, and answers as if it had prepared them itself."""
+"""An attempt inherits steps, proofs and sizes, and answers as if it had prepared them itself."""
 
 import pytest
 

@@ -46,7 +46,7 @@ def test_the_audit_notices_a_search_that_leaves_out_steps(threads, monkeypatch) 
 def test_a_stall_needs_one_search() -> None:
     with recording() as entries:
         assert check(Pinged, longest_stall=1250, properties="uniqueness").holds
-    # Whether side searches have begun by then depends on the clock.
+    # Whether attempts have begun by then depends on the clock.
     assert [entry.unit for entry in entries if not entry.is_in_worker] == ["step", "zone"]  # first runs, search
 
 

@@ -46,7 +46,7 @@ def _may_look_beyond(request: Request) -> bool:
 
 
 def start_first_walks(check: Check) -> None:
-    """Take the walks beside the first question, if the model is likely to reach a ``within``."""
+    """Let a worker run ahead with the walks, if the model is likely to reach a ``within``."""
     request = check.request
     model = request.model
     if not _may_look_beyond(request) or check.engine in (SIMULATE, EVERY_N):  # nothing of theirs holds up to a horizon

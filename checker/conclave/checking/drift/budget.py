@@ -105,5 +105,5 @@ def _search_limited_ticks(check: Ask, request: Request) -> Run:
 
 
 def _limited(request: Request, max_states: int) -> Request:
-    """Return the request for a search that may well not end, and so gets no side searches."""
+    """Return the request for a search that may well not end, and so gets no attempts."""
     return request.with_question(is_single=False).with_tactics(max_states=request.tactics.max_states or max_states)

@@ -40,7 +40,7 @@ _FEW_NODES = 3
 
 
 def start_competing_candidates(check: Check) -> None:
-    """Search beside the first question. Only open sizes would have to wait for its answer."""
+    """Let a worker run ahead. Only open sizes would have to wait for its answer."""
     variant = _with_competition(check)
     if variant is not None and not open_sizes(variant.model) and check.engine != SIMULATE:
         question = follow_up(check.request, variant.model, _invariants(check.request), budgets.COMPETITION_STATES)
@@ -80,7 +80,7 @@ def competing_candidates(check: Check) -> Iterator[Evidence]:
 
 
 def _search(check: Check, model: Model, names: list[str]) -> Run:
-    """Raise ``GaveUp`` after an interrupt, or if the background does not answer in time."""
+    """Raise ``GaveUp`` after an interrupt, or if the worker does not answer in time."""
     request = check.request
     if check.result.interrupted:
         raise Interrupted("interrupted")
@@ -89,7 +89,7 @@ def _search(check: Check, model: Model, names: list[str]) -> Run:
     question = question.with_tactics(history=request.tactics.history)
     question = question.with_listener(on_verdict=report, on_progress=request.listener.on_progress)
     found = check.ahead.search(question, partial(search_or_sample, check.ask))
-    # In the background, a violation of another invariant may have ended the work.
+    # In a worker, a violation of another invariant may have ended the work.
     return found if found.figures is None else sample_unless_decided(check.ask, question, found)
 
 

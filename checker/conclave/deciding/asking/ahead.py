@@ -1,10 +1,10 @@
 """Answers a question in another process, ahead of its turn. Compiling and interpreting keep only one core busy.
 
 An answer is used only for the same question. If the plan asks another one, or the process fails, the work is done in
-this process. So no verdict depends on the background.
+this process. So no verdict depends on what has run ahead.
 
 A fork imports and copies for itself, so a job pays only if this process has as much else to do. That is why the copy
-without bounds is searched in the foreground. Threads would not help, since most of the work is Python.
+without bounds is searched in its turn. Threads would not help, since most of the work is Python.
 """
 
 from __future__ import annotations

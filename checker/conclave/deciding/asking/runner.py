@@ -42,7 +42,7 @@ _ACTIVE: ContextVar[Runner | None] = ContextVar("runner", default=None)
 
 
 class Runner:
-    """Supervises one check, and the checks of wider limits within it.
+    """Forks, pauses and evicts the workers of one check, and of the checks of wider limits within it.
 
     clock: returns the seconds since the start of the check.
     gauge: returns the bytes that all its processes use.
@@ -79,7 +79,7 @@ class Runner:
 
     @contextmanager
     def in_charge(self) -> Iterator[Runner]:
-        """Supervise the checks in the block. Blocks nest, and no task outlives the outermost one."""
+        """Own the checks in the block. Blocks nest, and no task outlives the outermost one."""
         if _ACTIVE.get() is self:
             yield self
             return

@@ -32,7 +32,7 @@ class WalksBeyond(NamedTuple):
 
 @dataclass(frozen=True)
 class Unbounded:
-    """What the search of the copy has shown. By default, there was none."""
+    """What the search of the unbounded copy has shown. By default, there was none."""
 
     run: Run | None = None
     is_interrupted: bool = False

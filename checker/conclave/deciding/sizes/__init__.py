@@ -8,5 +8,5 @@ A long search of zones learns of an overflow early, from ``checking/adapters/exp
 An ``int`` that grows forever gets saturated gaps: ``growing_numbers.py`` finds those that qualify, and
 ``saturation.py`` searches with them. Any other gets a bound, as does one that ends too late (``affordable.py``).
 Numbers that cannot be as wide as the others, such as an exponent, get their own sizes from ``growing_numbers.py``.
-A side search begins with the sizes of the other searches (``inherited_sizes.py``).
+An attempt begins with the sizes of the other searches (``inherited_sizes.py``).
 """

@@ -1,4 +1,4 @@
-"""Lets a side search begin with the sizes that the other searches of the check have reached."""
+"""Lets an attempt begin with the sizes that the other searches of the check have reached."""
 
 from contextlib import suppress
 
@@ -21,7 +21,7 @@ from conclave.semantics.requests.request import Request
 
 
 def with_inherited_sizes(request: Request, model: Model) -> Model:
-    """Return a model of the request with the largest open sizes so far. Outside a side search, that is the same."""
+    """Return a model of the request with the largest open sizes so far. Outside an attempt, that is the same."""
     searched = _searched_copies(model)
     if not searched:
         return model

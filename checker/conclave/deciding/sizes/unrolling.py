@@ -1,4 +1,7 @@
-"""Chooses how far the compiler unrolls each ``while`` loop; see ``language/data/loop_sizes.py``."""
+"""Chooses how far the compiler unrolls each ``while`` loop; see ``language/data/loop_sizes.py``.
+
+A ``for`` loop is unrolled whole, so one over a type of open size is rejected.
+"""
 
 import ast
 from collections.abc import Mapping

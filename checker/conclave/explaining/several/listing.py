@@ -129,7 +129,7 @@ class _Listing:
                 answer = Stop(deadline.cause_of(ending), str(ending))
 
         if isinstance(answer, Verdict):
-            # A proof whose budget is spent may have settled for narrower limits than the next round reaches.
+            # A proof whose budget is spent may have stopped at narrower limits than the next round reaches.
             if not (answer.bounded_by and deadline.is_over and not overall.is_over):
                 self._record(barred, answer)
         elif answer.cause is Cause.INTERRUPT and not deadline.is_over:

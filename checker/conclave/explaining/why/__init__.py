@@ -6,6 +6,6 @@
 * In which order are the steps shown? ``reordering.py`` keeps those of each node together.
 * What is false? ``false_parts/`` finds the part of a property or assertion that fails, and
   ``engines/counterexamples/wording.py`` describes how a run violates a formula.
-* Which lines decide? ``slicing/`` records the run, and from that ``questions/`` makes the rows of *Why* and the
+* Which lines decide? ``slicing/`` follows the run, and from that ``questions/`` makes the rows of *Why* and the
   answers of ``--why``. ``finding_rows.py`` lays them out.
 """

@@ -1,6 +1,6 @@
 """Checks a model with durations as ``conclave run`` does, if its exact search is too large.
 
-A *single check* has first runs, hulls, eager steps and side searches. It decides far more than the exact search, but
+A *single check* has first runs, hulls, eager steps and attempts. It decides far more than the exact search, but
 has no sizes, and perhaps only an upper bound on the failover time. So a new configuration gets the exact search first,
 which ``unless_large`` gives up at the same state on every machine. Recording then writes ``engine = "auto"``, and later
 checks begin with the single check. A configuration that has the figures of an exact search keeps that search.

@@ -81,7 +81,7 @@ class ProofAccount:
 
 @dataclass
 class SearchHistory:
-    """The account from which all speculation of one check is paid, through all its searches and rounds of sizes."""
+    """What the earlier searches and rounds of sizes of one check have learned, and what their speculation has cost."""
 
     spent: float = 0.0
     explorer: Progress | None = None
@@ -103,7 +103,7 @@ class SearchHistory:
     """Whether the model is too large for the interpreter, however long it takes to compile."""
 
     def for_further_search(self) -> SearchHistory:
-        """Return a new account for a larger variant of the model, which begins with the same reductions."""
+        """Return a new history for a larger variant of the model, which begins with the same reductions."""
         return SearchHistory(
             has_many_states=True,
             drops_messages=self.drops_messages,

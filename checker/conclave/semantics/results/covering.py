@@ -32,7 +32,7 @@ def find_gap(limits: Iterable[Limit], known: Sequence[Verdict] = ()) -> Limit | 
 
 
 def covers(verdict: Verdict, known: Sequence[Verdict] = ()) -> bool:
-    """Return whether a verdict settles its property. One with a run does: no limit takes that run away."""
+    """Return whether a verdict decides its property. One with a run does: no limit takes that run away."""
     if verdict.outcome is Outcome.UNKNOWN:
         return False
     return verdict.trace is not None or find_gap(verdict.limits, known) is None

@@ -35,7 +35,7 @@ REDUCED_ONLY = Option("reduced_only", False, "leave unknown what the reduced sea
 _CAPACITY_STATES = 1_000_000
 """So many states are searched just to check the capacities of links, unless ``no model error`` is named.
 
-With more, that side question takes longer than the reduced search; with less, it is unknown more often.
+With more, that further question takes longer than the reduced search; with less, it is unknown more often.
 """
 
 _FEW_STATES = 1_500_000

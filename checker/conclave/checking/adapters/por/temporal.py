@@ -171,7 +171,7 @@ class TemporalAnalysis:
 
 
 def _final_states(runs: RunGraph, formula: Formula, valuation: Valuation) -> tuple[Int64Array, Int64Array]:
-    """Return the states in which a run may end, and the suspects: those of them that do not settle the formula."""
+    """Return the states in which a run may end, and the suspects: those of them that do not decide the formula."""
     graph = runs.graph
     ends = np.flatnonzero(graph.terminal)
     if not is_ctl(formula):
