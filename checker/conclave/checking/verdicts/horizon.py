@@ -5,7 +5,7 @@ or after a fault (``engines/liveness/horizon/doomed.py``).
 
 The state graph yields candidates: states from which the goal may be unreachable
 (``engines/liveness/horizon/no_progress.py``). Random walks continue beyond the horizon with wider bounds
-(``deciding/lifted/goal_walks.py``). A walk that reaches a goal clears the candidate and its ancestors. If no walk
+(``goal_walks.py``). A walk that reaches a goal clears the candidate and its ancestors. If no walk
 does, the property is neither proved nor refuted: it is unknown. ``refuting/walks/look.py`` then continues the run to
 that candidate, and may find a loop that refutes it. The suites of ``raft-members`` and ``raft-joint`` need that.
 """
@@ -70,7 +70,7 @@ from conclave.semantics.traces.replay import replay
 from conclave.semantics.traces.trace import Trace, with_waits
 
 if TYPE_CHECKING:
-    from conclave.deciding.lifted.goal_walks import WidenedModel
+    from conclave.checking.verdicts.goal_walks import WidenedModel
 
 _IN_DOUBT = Atom("bound for the horizon")
 
@@ -354,7 +354,7 @@ class _HorizonProbe:
 
     @cached_property
     def wide(self) -> WidenedModel:
-        from conclave.deciding.lifted.goal_walks import WidenedModel
+        from conclave.checking.verdicts.goal_walks import WidenedModel
 
         return WidenedModel(self._runs.exploration.model)
 
