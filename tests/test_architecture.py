@@ -454,9 +454,7 @@ def test_a_long_module_says_what_it_is_for_and_how_it_works() -> None:
 
 VAGUE_CLASS_NAMES = ("Answer", "Answers", "Entry", "Finding", "Question", "Race", "Sample")
 """Each would fit several classes, so a class says which one it is, as ``WhyQuestion`` does."""
-UNIQUE_CLASS_NAMES = (
-    r"\w+(Answers?|Question)|Attempt|Contest|Ledger|Portfolio|Relation|Rerun|Runner|StandIn\w*|Task|Trial"
-)
+UNIQUE_CLASS_NAMES = r"\w+(Answers?|Question)|Attempt|Contest|Portfolio|Relation|Rerun|Runner|StandIn\w*|Task|Trial"
 
 
 def test_the_name_of_a_central_class_has_one_meaning() -> None:

@@ -18,7 +18,7 @@ from conclave.checking import timed_cluster
 from conclave.checking.agenda.standing import Standing
 from conclave.checking.dispatch import dispatch
 from conclave.checking.run_engine import run_engine
-from conclave.checking.scopes.report import Answer, Report
+from conclave.checking.scopes.report import Report, StandInAnswer
 from conclave.deciding import budgets
 from conclave.deciding.asking import cluster
 from conclave.deciding.asking.ledger import Ledger
@@ -171,7 +171,7 @@ def test_this_machine_takes_over_from_a_lost_one(request_for, monkeypatch):
         streams.is_running_elsewhere.return_value = len(is_running) < 3
         return any(task.messages for task in runner._tasks)
 
-    with only(guess(lambda *_: [Report(answers=[Answer(THE_MODEL, violation)])])):
+    with only(guess(lambda *_: [Report(answers=[StandInAnswer(THE_MODEL, violation)])])):
         result = check_beside(request, monkeypatch, is_over)
     assert is_running[:4] == [False, False, False, True] and "ordered" in result.violated
     assert "had a problem: a worker was lost" in "".join(result.notes)

@@ -1,4 +1,7 @@
-"""The answers to questions about a run. As in ``semantics/results/deciding_lines.py``, texts name a step as "step 12"."""
+"""The answers to questions about a run.
+
+As in ``semantics/results/deciding_lines.py``, texts name a step as "step 12".
+"""
 
 from dataclasses import dataclass
 

@@ -27,7 +27,7 @@ def only(monkeypatch: pytest.MonkeyPatch, *names: str) -> None:
         portfolio, "entrants_for", lambda request: [e for e in all_entrants(request) if e.name in names]
     )
     monkeypatch.setattr(Portfolio, "_is_explorer_enough", lambda _: False)
-    monkeypatch.setattr(PortfolioPolicy, "tasks", lambda policy: policy.useful or [policy.explorer])
+    monkeypatch.setattr(PortfolioPolicy, "contenders", lambda policy: policy.useful or [policy.explorer])
 
 
 class Patient(ExplorerEngine):

@@ -130,7 +130,7 @@ def test_an_unknown_names_a_killed_engine_and_the_next_command(monkeypatch) -> N
 
     only(monkeypatch, "bmc", "every-n")
     monkeypatch.setattr(
-        PortfolioPolicy, "tasks", lambda policy: policy.useful if len(policy.useful) == 2 else [policy.explorer]
+        PortfolioPolicy, "contenders", lambda policy: policy.useful if len(policy.useful) == 2 else [policy.explorer]
     )
     monkeypatch.setattr(worker, "dispatch", die_or_wait)
     request = Request(ChangRoberts(n=9), "chang-roberts", ["uniqueness"], MUCH, threads=2)

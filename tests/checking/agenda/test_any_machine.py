@@ -9,7 +9,7 @@ from conclave import Election, Network, Param, Range, Var, receive, restart_time
 from conclave.base.deadline import Deadline
 from conclave.checking.agenda import table
 from conclave.checking.run_engine import run_engine
-from conclave.checking.scopes.report import Answer, Report
+from conclave.checking.scopes.report import Report, StandInAnswer
 from conclave.checking.scopes.sequence import EasierScope
 from conclave.deciding import budgets
 from conclave.engines.zones.search import ZoneSearch
@@ -135,7 +135,7 @@ def test_a_report_counts_after_its_work_whoever_is_faster(threads, sleeper, monk
         for _ in range(10):
             time.sleep(0.01 * (sleeper == "attempt"))
             work(question, 0.1)
-        yield Report(answers=[Answer(table.RANDOM_RUNS.stand_in, violation)])
+        yield Report(answers=[StandInAnswer(table.RANDOM_RUNS.stand_in, violation)])
 
     def ask(question, engine):
         while True:

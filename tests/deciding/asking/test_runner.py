@@ -12,7 +12,7 @@ from conclave.base.deadline import Deadline, OutOfTime, check_deadlines, interru
 from conclave.base.errors import InternalError
 from conclave.checking.dispatch import dispatch
 from conclave.checking.run_engine import run_engine
-from conclave.checking.scopes.report import Answer, Report
+from conclave.checking.scopes.report import Report, StandInAnswer
 from conclave.deciding.asking.runner import Runner
 from conclave.deciding.asking.search import FoldedSearch
 from conclave.deciding.evidence import THE_MODEL
@@ -93,7 +93,7 @@ def test_the_violation_of_an_attempt_is_shown_while_the_main_search_goes_on(thre
     request = Request(MODEL, threads=threads, is_single=True, on_verdict=shown.append)
 
     def refute(question, check):
-        yield Report(answers=[Answer(THE_MODEL, check(question, FoldedSearch()).verdict("claim"))])
+        yield Report(answers=[StandInAnswer(THE_MODEL, check(question, FoldedSearch()).verdict("claim"))])
         while True:
             take_turn(question)
 

@@ -1,4 +1,8 @@
-"""Follows the plan for the user's question, and lets the attempts take turns with it once it has become long."""
+"""Follows the plan for the user's question, and lets the attempts take turns with it once it has become long.
+
+Start with ``Agenda.check``. The work of the question is counted as it goes. Once there is enough of it, ``turns.py``
+starts the attempts that are due, and ``stopping.py`` says whether their answers end the check.
+"""
 
 from collections.abc import Sequence
 from contextlib import suppress

@@ -8,7 +8,7 @@ from conclave.base.exact import exact_text
 from conclave.base.text import map_parts
 from conclave.checking.agenda.standing import Standing
 from conclave.checking.scopes.sequence import is_within
-from conclave.deciding.asking.ledger import Entry
+from conclave.deciding.asking.ledger import KeptVerdict
 from conclave.deciding.asking.log import note_marks
 from conclave.deciding.asking.simplest import supersedes
 from conclave.deciding.asking.unknown import NO_STALLS, SMALLER
@@ -46,7 +46,7 @@ def concluded(request: Request, result: Run, standing: Standing, stop: Stop | No
     return decide(result, _notes_on_stalls(request.model, result, of_scopes.values()))
 
 
-def _note_finders(before: Run, result: Run, entries: Mapping[str, Entry]) -> Run:
+def _note_finders(before: Run, result: Run, entries: Mapping[str, KeptVerdict]) -> Run:
     """Attribute each new mark to its attempt, for ``--plan``."""
     signs = {verdict.property: verdict.sign for verdict in before.verdicts}
     for verdict in result.verdicts:
@@ -55,20 +55,20 @@ def _note_finders(before: Run, result: Run, entries: Mapping[str, Entry]) -> Run
     return result
 
 
-def _simpler_runs(result: Run, runs: Mapping[str, Entry]) -> Iterator[Evidence]:
+def _simpler_runs(result: Run, runs: Mapping[str, KeptVerdict]) -> Iterator[Evidence]:
     for verdict in result.verdicts:
         if verdict.property in runs and supersedes(simpler := runs[verdict.property].verdict, verdict):
             yield SimplerRun(simpler)
 
 
-def _notes_on_stalls(model: Model, result: Run, proofs: Iterable[Entry]) -> Iterator[str]:
+def _notes_on_stalls(model: Model, result: Run, proofs: Iterable[KeptVerdict]) -> Iterator[str]:
     shorter = {proof.verdict.bounded_by for proof in proofs if proof.stand_in.cutoffs}
     if any(verdict.bounded_by in shorter for verdict in result.bounded.values()):
         stall = f"{LONGEST_STALL}={exact_text(longest_stall(model))}"
         yield f"the search of longer {delays_of(model).name} has not ended; to go on with them, give {stall}"
 
 
-def _for_open_verdicts(result: Run, standing: Standing, entries: Mapping[str, Entry]) -> Iterator[Evidence]:
+def _for_open_verdicts(result: Run, standing: Standing, entries: Mapping[str, KeptVerdict]) -> Iterator[Evidence]:
     """Fill in what the user's question has had no time or memory for."""
     unknown = [verdict for verdict in result.verdicts if _was_cut_short(verdict, result)]
     proofs = [entries[one.property].verdict for one in unknown if one.property in entries]

@@ -10,7 +10,14 @@ from dataclasses import replace
 
 from conclave.base.errors import ModelFault, ModelMistake, UsageError
 from conclave.checking.scopes.any_stall import any_stall
-from conclave.checking.scopes.report import Answer, CheckScope, Report, describe_answers, describe_failover, replayed
+from conclave.checking.scopes.report import (
+    CheckScope,
+    Report,
+    StandInAnswer,
+    describe_answers,
+    describe_failover,
+    replayed,
+)
 from conclave.checking.scopes.sequence import EasierScope, is_within, shorter_stalls
 from conclave.deciding import budgets
 from conclave.deciding.asking.follow_up import as_search
@@ -63,7 +70,7 @@ def ask_scopes(scopes: Callable[[Model], list[EasierScope]], request: Request, c
                 yield _for_any_stall(request, scope, found, folded)
 
 
-def _answers(known: Ledger, scope: EasierScope, found: Run, verdict: Verdict) -> list[Answer]:
+def _answers(known: Ledger, scope: EasierScope, found: Run, verdict: Verdict) -> list[StandInAnswer]:
     """Return what one verdict adds to the ``known`` ones."""
     request = known.request
     if scope.stall is not None:
@@ -75,21 +82,23 @@ def _answers(known: Ledger, scope: EasierScope, found: Run, verdict: Verdict) ->
     return [answer for answer in answers if known.offer(*answer) is not None]
 
 
-def _of_stall(model: Model, scope: EasierScope, verdict: Verdict) -> Answer:
+def _of_stall(model: Model, scope: EasierScope, verdict: Verdict) -> StandInAnswer:
     """The limit of a proof comes from the user's model and the scope, whatever the searched copy says of itself."""
     assert scope.stall is not None
     if has_run(verdict):  # a longer stall may allow a shorter one
-        return Answer(SHORTER_STALL, verdict.revise_search(is_shortest=False))
+        return StandInAnswer(SHORTER_STALL, verdict.revise_search(is_shortest=False))
     cutoffs = stall_cutoffs(model, with_unit(model, scope.stall), verdict)
     limits = tuple(replace(cutoff, stall=scope.stall) for cutoff in cutoffs)
-    return Answer(replace(SHORTER_STALL, cutoffs=limits) if scope.is_enough or not limits else SHORTER_STALL, verdict)
+    return StandInAnswer(
+        replace(SHORTER_STALL, cutoffs=limits) if scope.is_enough or not limits else SHORTER_STALL, verdict
+    )
 
 
 def _for_any_stall(request: Request, scope: EasierScope, found: Run, folded: FoldedSearch) -> Report:
     evidence = [*any_stall(request, found, folded, budgets.MAX_FOLDED_ZONES)]
     wider = decide(found, evidence)
     proofs = [wider.verdict(piece.folded.property) for piece in evidence if isinstance(piece, ForAnyStall)]
-    answers = [Answer(THE_MODEL, proof) for proof in proofs]
+    answers = [StandInAnswer(THE_MODEL, proof) for proof in proofs]
     return Report("", answers, _weaker_answers(scope, wider), found=wider, folded=folded.result)
 
 

@@ -10,7 +10,7 @@ from conclave.base.deadline import Cause, GaveUp, interruptible
 from conclave.base.errors import ModelFault, ModelMistake, UsageError
 from conclave.checking.engine import engines
 from conclave.checking.race_limit import FEW_RACES, can_stall, trials_of
-from conclave.checking.scopes.report import Answer, CheckScope, Report, replayed
+from conclave.checking.scopes.report import CheckScope, Report, StandInAnswer, replayed
 from conclave.checking.scopes.sequence import EasierScope
 from conclave.deciding.asking.follow_up import follow_up
 from conclave.deciding.asking.ledger import Ledger, is_finding
@@ -66,7 +66,9 @@ class _RaceSearch:
         if FEW_RACES.is_exact(found) and not self._drops_stalls and not time_method(self._request).is_by_zones:
             # Zones are within reach, though ticks may not be. A ✓ needs the further questions of a whole check.
             verdicts = check(self._question, FoldedSearch()).verdicts
-            yield Report(answers=[Answer(THE_MODEL, one) for one in verdicts if one.is_proof and not one.bounded_by])
+            yield Report(
+                answers=[StandInAnswer(THE_MODEL, one) for one in verdicts if one.is_proof and not one.bounded_by]
+            )
 
     def _take_stage(self, races: int, found: Run) -> Iterator[Report]:
         for name, trial in trials_of(found, races).items():
@@ -82,7 +84,9 @@ class _RaceSearch:
         """Pass on a new run, once it is one of the user's model."""
         is_violated = verdict.outcome is Outcome.VIOLATED
         line = f"{WITH_FEW_RACES}: {verdict.sign} {verdict.property} is violated" if is_violated else ""
-        for answer in replayed(self._request, found, verdict) if self._drops_stalls else [Answer(FEW_RACES, verdict)]:
+        for answer in (
+            replayed(self._request, found, verdict) if self._drops_stalls else [StandInAnswer(FEW_RACES, verdict)]
+        ):
             if self._known.offer(*answer) is not None:
                 yield Report(line, [answer])
 

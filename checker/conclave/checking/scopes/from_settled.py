@@ -10,7 +10,7 @@ from dataclasses import replace
 from conclave.base.deadline import GaveUp
 from conclave.base.errors import ModelFault, ModelMistake, UsageError
 from conclave.checking.race_limit import can_stall
-from conclave.checking.scopes.report import Answer, CheckScope, Report, describe_answers, replayed
+from conclave.checking.scopes.report import CheckScope, Report, StandInAnswer, describe_answers, replayed
 from conclave.checking.scopes.sequence import EasierScope
 from conclave.checking.settled_start import from_settled, with_room_for_ties
 from conclave.deciding.asking.ledger import Ledger, is_finding
@@ -49,12 +49,12 @@ def _check(request: Request, kind: TrialKind, check: CheckScope) -> Run | None:
     return None
 
 
-def _runs(known: Ledger, found: Run, kind: TrialKind) -> Iterator[Answer]:
+def _runs(known: Ledger, found: Run, kind: TrialKind) -> Iterator[StandInAnswer]:
     request = known.request
     for verdict in found.verdicts:
         if verdict.property not in known.runs and is_finding(request.about(found.model), verdict):
             has_stalls = kind is TrialKind.SETTLED
-            yield from [Answer(SETTLED_START, verdict)] if has_stalls else replayed(request, found, verdict)
+            yield from [StandInAnswer(SETTLED_START, verdict)] if has_stalls else replayed(request, found, verdict)
 
 
 def _trials(request: Request, found: Run, kind: TrialKind) -> Iterator[Tried]:

@@ -5,7 +5,13 @@ from contextlib import suppress
 
 from conclave.base.deadline import interruptible
 from conclave.base.errors import ModelFault, ModelMistake, UsageError
-from conclave.checking.scopes.report import Answer, CheckScope, Report, describe_answers, describe_random_violation
+from conclave.checking.scopes.report import (
+    CheckScope,
+    Report,
+    StandInAnswer,
+    describe_answers,
+    describe_random_violation,
+)
 from conclave.checking.scopes.sequence import fewer_nodes
 from conclave.deciding import budgets
 from conclave.deciding.evidence import THE_MODEL, Tried
@@ -46,7 +52,7 @@ class _Rounds:
     def _as_given(self, steps: int) -> Iterator[Report]:
         for verdict in self._runs.verdicts(steps=steps):
             line = describe_random_violation(verdict) if verdict.outcome is Outcome.VIOLATED else ""
-            yield Report(line, [Answer(THE_MODEL, verdict)])
+            yield Report(line, [StandInAnswer(THE_MODEL, verdict)])
         yield Report(tried=[Tried(name, trial) for name, trial in self._runs.trials().items()])
 
     def _with_fewer_nodes(self, steps: int) -> Iterator[Report]:

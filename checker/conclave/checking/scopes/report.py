@@ -17,7 +17,7 @@ CheckScope = Callable[[Request, FoldedSearch], Run]
 """Takes one scope to its final verdicts."""
 
 
-class Answer(NamedTuple):
+class StandInAnswer(NamedTuple):
     """A verdict, and what it is about."""
 
     stand_in: StandIn
@@ -37,7 +37,7 @@ class Report(NamedTuple):
     """
 
     line: str = ""
-    answers: Sequence[Answer] = ()
+    answers: Sequence[StandInAnswer] = ()
     weaker: Sequence[tuple[str, WeakerAnswer]] = ()
     tried: Sequence[Tried] = ()
     found: Run | None = None
@@ -46,7 +46,7 @@ class Report(NamedTuple):
     finished: Collection[str] = ()
 
 
-def replayed(request: Request, found: Run, violation: Verdict) -> list[Answer]:
+def replayed(request: Request, found: Run, violation: Verdict) -> list[StandInAnswer]:
     """Return the counterexample of another configuration as one of the user's model, if that has the same run."""
     from conclave.refuting.saved.replaying import replay_saved
     from conclave.refuting.saved.saved_run import save
@@ -56,7 +56,7 @@ def replayed(request: Request, found: Run, violation: Verdict) -> list[Answer]:
     real = replay_saved(request.model, save(found, violation), request.policy.is_bounded).verdict
     if real is None or real.outcome is not Outcome.VIOLATED:
         return []
-    return [Answer(THE_MODEL, real.with_limit(FROM_SETTLED) if violation.is_from_settled else real)]
+    return [StandInAnswer(THE_MODEL, real.with_limit(FROM_SETTLED) if violation.is_from_settled else real)]
 
 
 def describe_answers(title: str, verdicts: Sequence[Verdict], unit: str | None = None) -> str:

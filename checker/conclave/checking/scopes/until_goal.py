@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from contextlib import suppress
 
 from conclave.base.errors import ModelFault, ModelMistake
-from conclave.checking.scopes.report import Answer, CheckScope, Report
+from conclave.checking.scopes.report import CheckScope, Report, StandInAnswer
 from conclave.deciding.asking.ahead import JobsAhead
 from conclave.deciding.asking.ledger import is_finding
 from conclave.deciding.asking.log import asking_all
@@ -73,7 +73,7 @@ def search_until_goals(request: Request, check: CheckScope) -> Iterator[Report]:
 
 
 def _report(verdict: Verdict) -> Report:
-    return Report(f"{_title(verdict.property)}: {_describe(verdict)}", [Answer(RUNS_UNTIL_GOAL, verdict)])
+    return Report(f"{_title(verdict.property)}: {_describe(verdict)}", [StandInAnswer(RUNS_UNTIL_GOAL, verdict)])
 
 
 def answer_of(question: Request, found: Run) -> Verdict | None:

@@ -23,7 +23,7 @@ from conclave.semantics.results.verdict import Outcome, Run, Verdict
 from conclave.semantics.traces.starved_timeouts import describe_starvation
 
 
-class Entry(NamedTuple):
+class KeptVerdict(NamedTuple):
     """A verdict that is true of the model. finder: the attempt that has it, or "" for the user's question."""
 
     verdict: Verdict
@@ -42,8 +42,8 @@ class Ledger:
     def __init__(self, request: Request) -> None:
         self._asked = request
         self.request = request.with_listener(on_verdict=self._hear)
-        self.runs: dict[str, Entry] = {}
-        self.proofs: dict[str, Entry] = {}
+        self.runs: dict[str, KeptVerdict] = {}
+        self.proofs: dict[str, KeptVerdict] = {}
 
     @property
     def refuted(self) -> set[str]:
@@ -55,7 +55,7 @@ class Ledger:
             from conclave.deciding.claims import evidence_of
 
             verdict = carried(evidence_of(stand_in, self._asked, verdict))
-        entry = Entry(verdict, stand_in, finder)
+        entry = KeptVerdict(verdict, stand_in, finder)
         name = verdict.property
         if is_finding(self._asked, verdict) and self._is_simplest(verdict):
             self.runs[name] = entry
@@ -94,7 +94,7 @@ class Ledger:
         return self.added_to(cut_short(request, unknown, ending))
 
 
-def _width(proof: Entry) -> tuple[bool, bool, bool]:
+def _width(proof: KeptVerdict) -> tuple[bool, bool, bool]:
     """Of two proofs with limits, one for any stall is the wider, and else one within the limits of the question."""
     return not proof.verdict.bounded_by, not names_stall(proof.verdict), proof.is_about_goal
 
