@@ -23,19 +23,20 @@ If clocks drift, ``drift/`` takes several copies of the model through steps 2 to
 ``isolated_failover.py`` measures the time without a working leader while a fault isolates a node.
 ``verify_certificate.py`` checks a stored proof.
 
-What nobody has asked for has a limit in ``deciding/budgets.py``. Give a new search ``max_states``, or run it within
-``spending`` (``base/work.py``). Either ends it at the same state on every machine, and with any number of threads.
+An attempt has a share of the work. All else that nobody has asked for has a limit in ``deciding/budgets.py``.
+Give a new search ``max_states``, or run it within ``spending`` (``base/work.py``).
+Either ends it at the same state on every machine, and with any number of threads.
 An allowance also has a backstop by the clock, and ``deciding/asking/backstops.py`` adds a note if that is reached.
 A ◐ that such a search could have changed is then *unknown*.
 
-With a time limit, a slow machine may say *unknown* where a fast one has a verdict. Its speed has further effects:
+With a time limit, a slow machine may say *unknown* where a fast one has a verdict, and the time decides which reports
+of the attempts count. Without one, its speed still has these effects:
 
-* It decides which easier scopes have an answer when the check ends, and whether the check is content with them.
-* It decides how many runs and races an *unknown* reports, and whether these have found a violation by then.
-* It decides which verdicts a check has when it stops after a violation.
+* It decides which counterexample an attempt shows first, and how far the search of a program goes after a violation.
 * It decides whether ``conclave settings`` finds a formula for the failover, and which samples are too slow.
 * If Z3 does not confirm a proof of ``bdd`` in time, the verdict is *holds*, "not wholly confirmed".
 * It decides which engine answers first, and what the others achieve in the processor time that ``auto`` gives them.
+  So without zones, a prover may answer before the agenda or ``auto`` ends the check, or may not.
 * It decides which process takes a shared query. Z3's step count depends on earlier queries, so a query near its limit
   may succeed in one run only.
 """

@@ -233,7 +233,7 @@ def carried(evidence: OfStandIn) -> Verdict:
     if verdict.is_proof and stand_in.cutoffs is not None:
         listed = {cutoff.kind for cutoff in verdict.bounded_by}
         added = (cutoff for cutoff in stand_in.cutoffs if cutoff.kind not in listed)
-        return verdict.revise_proof(bounded_by=(*verdict.bounded_by, *added))
+        return revise_limits(verdict, BoundedBy(verdict.property, (*verdict.bounded_by, *added)))
     if carries == ~Carries.NOTHING:
         return verdict
     if not verdict.is_final or Carries.DOUBTS in missing:

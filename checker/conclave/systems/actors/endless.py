@@ -55,8 +55,8 @@ def search_or_simulate(request: Request, search: _Search, has_live_runs: bool) -
 
 def _resume_within_budget(request: Request, search: _Search) -> Run:
     outer = request.deadline
-    with spending(Allowance(_RESUMED_WORK, "the search of states that do not end")) as history:
-        deadline = replace(outer, is_needless=lambda: history.is_over or outer.is_needless())
+    with spending(Allowance(_RESUMED_WORK, "the search of states that do not end")) as budget:
+        deadline = replace(outer, is_needless=lambda: budget.is_over or outer.is_needless())
         return search(request.until(deadline).with_resources(threads=1), EXPLORER)  # threads would change the count
 
 

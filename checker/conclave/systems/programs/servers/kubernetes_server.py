@@ -263,7 +263,7 @@ class KubernetesServer(HttpServer):
     def _delete(self, resource: Resource, old: Json, options: Json) -> Json:
         if options.get("dryRun") or options.get("orphanDependents"):
             self.refuse("dryRun and orphanDependents in a DELETE", "leave them out")
-        if options.get("propagationPolicy") not in (None, "JobsAhead"):
+        if options.get("propagationPolicy") not in (None, "Background"):
             self.refuse(f"the propagationPolicy {options['propagationPolicy']}", "leave it out")
         preconditions = options.get("preconditions") or {}
         for field in ("uid", "resourceVersion"):
