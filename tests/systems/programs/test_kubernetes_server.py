@@ -216,6 +216,13 @@ def test_what_is_not_modeled_is_refused(request_, words):
         exchange(our_connection(Driven(KubernetesServer)), *request_)
 
 
+def test_a_deletion_may_name_the_default_policy():
+    driven = Driven(KubernetesServer)
+    exchange(our_connection(driven), "POST", LEASES, {"metadata": {"name": "a"}})
+    status, _ = exchange(our_connection(driven), "DELETE", f"{LEASES}/a", {"propagationPolicy": "Background"})
+    assert status == 200 and not driven.server.leases
+
+
 def names_in(connection, path):
     status, listed = exchange(connection, "GET", path)
     assert status == 200, listed

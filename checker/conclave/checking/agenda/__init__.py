@@ -11,13 +11,15 @@ milestone, the attempt "shorter stalls" begins, with a share of 1. From then on,
 as the question has done since the last. The question waits until that is done, and then the reports from within that
 work count. An idle core lets a worker run ahead, which saves the wait, but makes no report count sooner.
 
-With ``--seconds``, the marks may depend on the machine, and no time is spent on waiting: each report counts when it
-arrives, and an attempt also begins by the clock.
+With ``--seconds``, the marks may depend on the machine: each report counts when it arrives, an attempt also begins by
+the clock, and the question waits only while as many attempts lag as there are cores.
 
 To add an attempt:
 
-1. Write a generator of ``Report`` (``scopes/report.py``). It has to report its progress to the request, which ends its
-   turn if it shares the process, and to ``spend`` its work, for which the question waits.
+1. Write a generator ``search(request, check)`` of ``Report`` (``scopes/report.py``), like ``scopes/from_settled.py``.
+   ``check`` takes a changed request to its verdicts. A search that works without it has to ``spend`` its work, and to
+   report its progress to the request, which ends its turn. An error of the user's ends the attempt silently, since the
+   user's question reports it.
 2. Give each verdict the ``StandIn`` that it is about, and list that in ``tests/stand_ins/test_declarations.py``.
 3. Add a row to ``table.py``, and one to ``tests/checking/agenda/test_table.py``: a model that needs the attempt.
 """

@@ -115,6 +115,7 @@ class Agenda:
         if self._is_long and not found.lacked_resources:
             if any(verdict.horizon or verdict.outcome is Outcome.UNKNOWN for verdict in found.verdicts):
                 self._use_up_leads()  # only such a verdict can lose to a run of an attempt
+                found = replace(found, interrupted=found.interrupted or self._request.deadline.is_interrupted)
             self._turns.pause()
             folded = (report.folded for report in self._standing.all_reports if report.folded is not None)
             self._folded.result = self._folded.result or next(folded, None)
@@ -127,7 +128,7 @@ class Agenda:
         violated = [*progress.violated, *(verdict.property for verdict in self._sampled)]
         with tallying(None):
             if self._notices_length():
-                self._turns.announce_runs()
+                self._turns.announce_violations()
                 violated += self._turns.violated
             self._request.report_progress(replace(progress, violated=tuple(dict.fromkeys(violated))))
             if self._is_long and (progress.is_milestone or self._request.deadline.seconds is not None):
@@ -171,6 +172,8 @@ class Agenda:
         is_bounded = any(proof.verdict.bounded_by for proof in standing.ledger.proofs.values())
         if is_bounded or stop is STOPPED_AT_VIOLATION:
             self._use_up_leads()
+            if self._request.deadline.is_interrupted:  # the user's question notices that itself
+                return
         self._stop = stop
         has_violation = stop is not ANSWERED and standing.refuted
         self._question.abandon("the check has a violation" if has_violation else ANSWERED.reason)

@@ -27,7 +27,8 @@ from conclave.semantics.results.weaker import Trial, TrialKind, WeakerAnswer, de
 def concluded(request: Request, result: Run, standing: Standing, stop: Stop | None) -> Run:
     """Return the final result. ``stop`` says why the agenda has abandoned the user's question, if it has."""
     ledger = standing.ledger
-    of_goals = {name: entry for name, entry in ledger.proofs.items() if entry.is_about_goal}
+    finished = standing.finished if stop is ALL_DECIDED else ()  # a wider proof may have replaced that of the goal
+    of_goals = {name: entry for name, entry in ledger.proofs.items() if entry.is_about_goal or name in finished}
     of_scopes = {name: entry for name, entry in ledger.proofs.items() if name not in of_goals}
     is_unbounded = any(verdict.cause is Cause.UNBOUNDED for verdict in result.verdicts)
     is_cut_short = result.lacked_resources or result.interrupted or is_unbounded

@@ -26,7 +26,7 @@ from conclave.semantics.requests.forecast import SearchHistory
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
 from conclave.semantics.requests.simulation_options import SEED
-from conclave.semantics.results.verdict import Run
+from conclave.semantics.results.verdict import Outcome, Run
 
 Plan = Callable[[Request, Ask, FoldedSearch], Run]
 """Takes one scope to its final verdicts."""
@@ -36,7 +36,7 @@ class Envelope(NamedTuple):
     """A serialized report. Opening it replays its runs, which has to wait while a compilation is under way."""
 
     line: str
-    has_run: bool
+    has_violation: bool
     data: bytes
 
 
@@ -108,8 +108,8 @@ class Searcher(NamedTuple):
                 allowance = Allowance(attempt.budget, f"the search {attempt.name}")
                 question = question.until(stack.enter_context(spending(allowance, question.deadline.remaining)))
             for report in attempt.search(question, self._check_scope):
-                has_run = any(not answer.verdict.is_proof for answer in report.answers)
-                yield Envelope(report.line, has_run, to_bytes(report))
+                has_violation = any(answer.verdict.outcome is Outcome.VIOLATED for answer in report.answers)
+                yield Envelope(report.line, has_violation, to_bytes(report))
 
     def remote_reports(self, row: int, seed: int | None, request: Request) -> Iterator[Envelope]:
         """Another machine finds the attempt by its place in the table."""

@@ -23,7 +23,8 @@ class Standing:
     reports: by name, for each attempt that applies.
     widest: the last check with a proof that the ledger has taken.
     refuted_at: the work at the first violation.
-    is_hopeless: whether the user's question has run out of memory, or is unlikely to end within ``--seconds``.
+    has_ended: whether the user's question has run out of memory.
+    is_hopeless: whether it has, or is unlikely to end within ``--seconds``.
     """
 
     ledger: Ledger
@@ -32,6 +33,7 @@ class Standing:
     reports: dict[str, list[Report]] = field(default_factory=dict)
     widest: Run | None = None
     refuted_at: float | None = None
+    has_ended: bool = False
     is_hopeless: bool = False
 
     def count(self, name: str, report: Report) -> None:
@@ -59,6 +61,10 @@ class Standing:
     @property
     def answered(self) -> set[str]:
         return {*self.ledger.runs, *self.ledger.proofs}
+
+    @property
+    def finished(self) -> set[str]:
+        return {name for report in self.all_reports for name in report.finished}
 
     def weaker_answers(self) -> dict[str, list[WeakerAnswer]]:
         """Return them by property: first those of the more valuable attempt, and of these first the latest."""

@@ -20,7 +20,7 @@ def reason_to_stop(request: Request, engine: str, standing: Standing) -> Stop | 
     if _are_easier_scopes_enough(standing):
         return ANSWERED
 
-    finished = {name for report in standing.all_reports for name in report.finished}
+    finished = standing.finished
     by_attempts = {*finished, *standing.sampled, *(name for name, run in standing.ledger.runs.items() if run.finder)}
     is_by_zones = time_method(request).is_by_zones  # a search of ticks is left to find its shortest counterexamples
     if by_attempts and request.selection.names <= {*by_attempts, *standing.ledger.runs} and (finished or is_by_zones):

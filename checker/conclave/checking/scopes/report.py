@@ -31,9 +31,9 @@ class Report(NamedTuple):
     answers: are offered to the ledger. Only these can change a mark.
     weaker, tried: accompany an *unknown*. A trial replaces an earlier one of its kind.
     found: the check behind its proofs, which says what they cover.
-    suffices_for: all properties of the check, if the answers of this attempt may end it.
+    suffices_for: all properties of the check. Give them if the check may end once each has an answer.
     folded: the search with folded links, which the user's question need not repeat.
-    finished: the properties about which the user's question would tell no more.
+    finished: proved properties about which the user's question would tell no more, not even of model errors.
     """
 
     line: str = ""
