@@ -115,7 +115,7 @@ RUN = ["run", f"{__file__}:Grabs", "--property", "uniqueness"]
 SLICE = "explaining.shrinking.deciding_lines.find_deciding_lines"
 OF_EVERY_CHECK = [
     SLICE,
-    "explaining.hints.idle_parameters.with_idle_parameters",
+    "diagnosing.hints.idle_parameters.with_idle_parameters",
     "explaining.shrinking.run_facts.with_run_facts",
     "explaining.shrinking.simplification.reorder_trace",
     "explaining.advice.advise.advise",

@@ -29,24 +29,24 @@ DECLARATIONS = {
     "checking.drift.searches.WIDENED": (MORE, f"{OF_ALL_RUNS} PROBABILITY"),
     "checking.drift.searches.FIXED_RATES": (FEWER, f"{OF_SOME_RUN} CTL PROBABILITY TIES"),
     "checking.drift.searches._WITHOUT_STALLS": (FEWER, OF_SOME_RUN),
-    "checking.evidence.THE_MODEL": (SAME, EVERYTHING),
+    "deciding.evidence.THE_MODEL": (SAME, EVERYTHING),
     "checking.scopes.easier.SHORTER_STALL": (FEWER, f"{OF_SOME_RUN} PROBABILITY TIES"),
     "checking.scopes.from_settled.SETTLED_START": (FEWER, f"{OF_SOME_RUN} CTL PROBABILITY TIES"),
     "checking.race_limit.FEW_RACES": (FEWER, f"{OF_SOME_RUN} CTL PROBABILITY TIES"),
     "checking.scopes.any_stall.FOLDED_LINKS": (MORE, OF_ALL_RUNS),
     "refuting.timed.timed_runs.TIMED_RUNS": (FEWER, f"{OF_SOME_RUN} PROBABILITY"),
     "checking.scopes.until_goal.RUNS_UNTIL_GOAL": (FEWER, f"{OF_SOME_RUN} PROOFS PROBABILITY TIES"),
-    "checking.sizes.saturation.SATURATED_GAPS": (MORE, f"{OF_ALL_RUNS} {REPLAYED}"),
-    "checking.sizes.saturation.WITHIN_BOUND": (FEWER, EVERYTHING),
+    "deciding.sizes.saturation.SATURATED_GAPS": (MORE, f"{OF_ALL_RUNS} {REPLAYED}"),
+    "deciding.sizes.saturation.WITHIN_BOUND": (FEWER, EVERYTHING),
 }
 MAY_BE_EXACT = {"FEW_RACES", "SATURATED_GAPS"}
 """Everything carries over from these if their search has neither added nor left out a run."""
 
 COPIES = {
-    "checking.decision": ["names_limit=False"],
-    "checking.evidence": ["relation=Relation.EQUIVALENT"],
+    "deciding.decision": ["names_limit=False"],
+    "deciding.evidence": ["relation=Relation.EQUIVALENT"],
     "checking.scopes.easier": ["cutoffs=limits"],
-    "checking.sizes.saturation": ["confirms=REPLAYED | Carries.NON_VACUITY"],
+    "deciding.sizes.saturation": ["confirms=REPLAYED | Carries.NON_VACUITY"],
 }
 """Where a copy of a declaration carries something else."""
 
