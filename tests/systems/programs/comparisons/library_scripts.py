@@ -147,6 +147,8 @@ json.loads(<json>)
 pickle.loads(pickle.dumps(<value>))
 pickle.loads(pickle.dumps(<value>)[:<cut>])
 pickle.loads(b'')
+marshal.loads(marshal.dumps([1, 'a', {2}]))
+marshal.dump((1, 'a'), io.BytesIO()) > 0
 ElementTree.tostring(ElementTree.fromstring('<a b="1">c</a>'))
 list(itertools.islice(itertools.count(<number>, <number>), 3))
 repr(itertools.count(1))

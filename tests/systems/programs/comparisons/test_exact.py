@@ -23,6 +23,7 @@ NOT_COMPARED = {
     "they do nothing": "faulthandler: disable enable is_enabled register unregister; "
     "readline: parse_and_bind set_completer",
     "only subinterpreters call it": "_interpqueues: _register_heap_types",
+    "they need Redis 8.4: see test_redis_conditions.py": "fakeredis: delex digest",
     "they run before or after a script": "_thread: _get_main_thread_ident _shutdown",
     "the real processes have no installed packages: see test_sweep.py, test_imports.py, test_stores.py and "
     "test_psycopg.py": "importlib.metadata: FastPath.__new__ FastPath.search PathDistribution.entry_points version; "

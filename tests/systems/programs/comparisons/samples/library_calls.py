@@ -13,6 +13,7 @@ import io
 import itertools
 import json
 import logging
+import marshal
 import math
 import os
 import pickle
