@@ -16,7 +16,7 @@ from conclave.deciding.asking.follow_up import Ask, follow_up, with_limits_of
 from conclave.deciding.asking.search import search_or_sample
 from conclave.deciding.evidence import CutShort, Evidence
 from conclave.language.data.variant import copy_model, variant_of
-from conclave.language.election import Election, has_lasting_cuts
+from conclave.language.election import Election
 from conclave.language.timeouts.parameters import SLOW_LINKS
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.request import Request
@@ -40,7 +40,7 @@ def stale_leader(request: Request, result: Run, ask: Ask) -> Iterator[Evidence]:
 
 def _is_open(request: Request, result: Run) -> bool:
     model = request.model
-    if not isinstance(model, Election) or not has_lasting_cuts(model) or not Traits.of(model).has_compiled_steps:
+    if not isinstance(model, Election) or not Traits.of(model).has_compiled_steps:
         return False
     if variant_of(model).clocks is not None or variant_of(model).barred:  # its runs may not be those of the model
         return False
