@@ -66,6 +66,7 @@ class Agenda:
     def check(self, sampled: Sequence[Verdict] = ()) -> Run:
         """Return the verdicts. ``sampled`` has the violations of the first runs, which count in a long check."""
         self._sampled = sampled
+        self._standing.sampled = [verdict.property for verdict in sampled]
         result = self._follow_plan()
         with deferring_first_ctrl_c():
             if self._is_long:
@@ -125,7 +126,7 @@ class Agenda:
         """Do what is safe only here, where no compilation is under way."""
         work = self._tally.spent
         self._has_states |= progress.is_milestone
-        violated = [*progress.violated, *(verdict.property for verdict in self._sampled)]
+        violated = [*progress.violated, *self._standing.sampled]
         with tallying(None):
             if self._notices_length():
                 self._turns.announce_violations()
@@ -156,7 +157,6 @@ class Agenda:
             from conclave.checking.scopes.report import describe_random_violation
 
             self._is_long = True
-            self._standing.sampled = {verdict.property for verdict in self._sampled}
             for verdict in self._sampled:
                 self._show(describe_random_violation(verdict))
         return self._is_long
@@ -200,7 +200,6 @@ class Agenda:
         from conclave.checking.agenda.stopping import ANSWERED, reason_to_stop
 
         self._is_long = True
-        self._standing.sampled = {verdict.property for verdict in self._sampled}
         try:
             with interruptible(deadline):
                 self._turns.go_on_alone(lambda: reason_to_stop(self._request, self._engine, self._standing) is ANSWERED)
