@@ -315,7 +315,7 @@ def measure_failover(
     """Measure how long a failover usually takes, by random runs, as ``conclave failover`` does.
 
     model, seconds, memory, threads: as for ``check``, which also raises the same exceptions.
-    runs: their number; by default 10 000, or fewer if they are long.
+    runs: their number; by default 10 000, or fewer if they are long or their figures stand.
     seed: the same seed gives the same result.
     parameters: those of the model. Its faults, such as ``partitions=1``, strike in place of the leader's crash.
         Unless it has one of that name, ``cold=True`` is ``--cold``, ``least_latency=30`` is ``--least-latency 30``,

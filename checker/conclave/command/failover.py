@@ -50,7 +50,7 @@ def add_to(commands: Subcommands) -> None:
         "--fault", action="append", default=[], metavar="NAME", help="let this @fault strike once (may be repeated)"
     )
     command.add_argument("--least-latency", default=0, metavar="TIME", help="shortest time of a message (default: 0)")
-    command.add_argument("--runs", type=int, metavar="K", help="number of runs (default: 10 000, or fewer long ones)")
+    command.add_argument("--runs", type=int, metavar="K", help="number of runs (default: up to 10 000, as needed)")
     command.add_argument("--seed", type=int, default=0, metavar="K", help="seed of the random runs (default: 0)")
     command.add_argument("--seconds", type=parse_seconds, metavar="S", help="time limit in seconds, for all rows")
     command.add_argument("--memory", metavar="SIZE", help="memory limit, such as 2G (default: most of the free memory)")

@@ -18,11 +18,24 @@ def distance_from_uniform(values, low, high):
 @pytest.mark.quick
 @pytest.mark.parametrize("period", [100, 220, 329])
 def test_the_leader_crashes_at_a_uniform_moment_between_two_heartbeats(period):
-    times = measure_failover(Standby, period=period)
+    times = measure_failover(Standby, period=period, runs=10_000)
     assert times.runs == 10_000 and times.never_recovered == 0
     assert distance_from_uniform(times.without_leader.values, 330 - period, 330) < 0.02
     assert times.messages_per_second == pytest.approx(1000 / period, rel=0.02)
     assert np.unique(times.without_leader.values).size > 9000  # not rounded to ticks
+
+
+def test_the_runs_stop_once_their_figures_stand():
+    times = measure_failover(Standby, period=100)
+    assert 5000 < times.runs < 7000 and times.passed
+    figures = times.without_leader
+    assert [figures.mean, figures.median, figures.p99, figures.p999] == pytest.approx([280, 280, 329, 329.9], rel=0.01)
+
+
+def test_long_runs_do_not_wait_for_the_rarest_quantile():
+    times = measure_failover(Standby, period=5)
+    assert times.runs == 1000 and times.without_leader.p999 is None
+    assert times.without_leader.p99 == pytest.approx(330 - 5 / 100, abs=0.1)
 
 
 def test_a_latency_is_uniform_from_the_least_one():
@@ -50,6 +63,7 @@ def test_chances_are_weighted_and_no_bound_cuts_off_slow_runs():
     tries = np.round((times.without_leader.values + 50) / 330)
     assert [np.mean(tries == k) for k in (1, 2, 3)] == pytest.approx([1 / 4, 3 / 16, 9 / 64], abs=0.015)
     assert times.steps_at_once == ("gamble",)
+    assert times.runs == 10_000  # the tail of a geometric distribution is too uncertain to stop
 
 
 def test_a_long_tail_is_awaited():
@@ -60,7 +74,7 @@ def test_a_long_tail_is_awaited():
 
 def test_a_run_that_never_recovers_leaves_no_mean():
     times = measure_failover(Standby, n=3, crashes=2)  # the standby is the second one to crash in half of the runs
-    assert times.never_recovered == pytest.approx(5000, abs=200)
+    assert times.runs == 10_000 and times.never_recovered == pytest.approx(5000, abs=200)
     assert times.without_leader.mean == times.without_leader.p99 == inf
     assert times.as_dict()["without_leader"]["mean"] is None
 

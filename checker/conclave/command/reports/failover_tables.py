@@ -287,6 +287,8 @@ def _notes(times: FailoverTimes) -> Iterator[str]:
         yield "--save FILE.json writes a run that has failed, for conclave replay"
     if times.ended_by is not None:
         yield "Ctrl-C has ended the runs" if times.ended_by is Cause.INTERRUPT else "--seconds has ended the runs"
+    elif times.is_shortened and times.is_precise:
+        yield f"the runs have stopped since their figures stand; --runs {DEFAULT_RUNS} may show rarer failures"
     elif times.is_shortened:
         yield f"the runs are long, so they are fewer; --runs {DEFAULT_RUNS} takes all"
 

@@ -34,7 +34,8 @@ class FailoverTimes:
     uncovered_period: the joint period of the timers, if it is too long for the runs to cover it.
     waits, failed_seeds: these repeat the first run with each failure.
     steps_at_once, steps_left_out: the steps of the algorithm that have no duration, and faults that do not strike.
-    is_shortened: whether the runs are fewer than asked for, since they are long or have been ``ended_by`` a limit.
+    is_shortened: whether the runs are fewer than asked for, since they are long, suffice, or were ``ended_by`` a limit.
+    is_precise: whether they suffice, as ``precision.py`` decides.
     """
 
     model: str
@@ -62,6 +63,7 @@ class FailoverTimes:
     steps_left_out: tuple[str, ...] = field(repr=False)
     warnings: tuple[ModelWarning, ...] = field(repr=False)
     is_shortened: bool = field(repr=False)
+    is_precise: bool = field(repr=False)
     ended_by: Cause | None = field(repr=False)
 
     @property

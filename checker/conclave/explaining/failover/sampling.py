@@ -40,6 +40,7 @@ from conclave.explaining.failover.distribution import Distribution, mean_of
 from conclave.explaining.failover.experiment import Experiment
 from conclave.explaining.failover.failures import FAILURES, NEVER_LED, NEVER_RECOVERED, TWO_LEADERS, Measurements
 from conclave.explaining.failover.periods import Period
+from conclave.explaining.failover.precision import is_precise
 from conclave.explaining.failover.result import FailoverTimes
 from conclave.explaining.failover.sampler import Sampler
 from conclave.explaining.failover.subject import Failovers
@@ -60,8 +61,9 @@ _MAX_PERIOD = 2000
 def sample_failovers(
     request: Request, experiment: Experiment, runs: int | None, seed: int, share: Deadline | None = None
 ) -> FailoverTimes:
-    """Take so many runs; by default ``DEFAULT_RUNS``, or fewer if they are long. The request has the limits.
+    """Take so many runs; by default ``DEFAULT_RUNS``, or fewer if they are long or their figures stand.
 
+    request: has the limits.
     share: once this time is over, no further batch of runs begins.
 
     Raise ``GaveUp`` if no fault can strike, or if the leaders take turns by design.
@@ -71,9 +73,9 @@ def sample_failovers(
         sampling = _Sampling(request, experiment, sampler, seed)
         ended_by = None
         try:
-            sampling.take(runs or DEFAULT_RUNS, inf if runs else sampler.default_events, share or Deadline())
+            sampling.take(runs, share or Deadline())
         except (OutOfTime, Interrupted) as ending:
-            if not sampling.measured:
+            if not sampling.measured.size:
                 raise
             ended_by = ending.cause
     return sampling.result(ended_by, is_shortened=len(sampling.measured) < (runs or DEFAULT_RUNS))
@@ -88,30 +90,33 @@ class _Sampling:
         self._seed = seed
         self._random = Random(seed)
         self._seeds: list[int] = []
-        self.measured: list[np.void] = []
+        self.measured = _table([])
         self._reported_at = time.perf_counter()
         self._sampler = sampler
         self._uncovered_period: int | None = None
         self._waits = self._waits_of_pilots()
 
-    def take(self, runs: int, events: float, share: Deadline) -> None:
-        """Take the runs, unless they have more than so many events, and repeat those that need more patience."""
-        while len(self.measured) < runs and events > 0:
-            if self.measured and share.is_over:
+    def take(self, given_runs: int | None, share: Deadline) -> None:
+        """Take the runs, and repeat those that need more patience."""
+        runs = given_runs or DEFAULT_RUNS
+        while len(self.measured) < runs and (given_runs or not self._has_enough()):
+            if self.measured.size and share.is_over:
                 raise OutOfTime.after(share)
             seeds = self._new_seeds(min(self._sampler.batch, runs - len(self.measured)))
             batch = self._sampler.measure_all(seeds, self._waits)
             self._seeds += seeds
-            self.measured += batch
-            events -= int(_table(batch)["events"].sum())
+            self.measured = np.concatenate([self.measured, _table(batch)])
             self._report(f"{format_count(len(self.measured))} of {plural(runs, 'run')}")
 
         most = _MAX_PATIENCE * self._waits.patience
-        while self._waits.patience < min(_MARGIN * _slowest(_table(self.measured)), most):
+        while self._waits.patience < min(_MARGIN * _slowest(self.measured), most):
             waits = self._waits._replace(patience=_MARGIN * self._waits.patience)
             repeated = dict(self._repeated(waits))
-            self.measured = [repeated.get(k, one) for k, one in enumerate(self.measured)]
+            self.measured = _table([repeated.get(k, one) for k, one in enumerate(self.measured)])
             self._waits = waits
+
+    def _has_enough(self) -> bool:
+        return int(self.measured["events"].sum()) >= self._sampler.default_events or is_precise(self.measured)
 
     def _repeated(self, waits: Waits) -> Iterator[tuple[int, np.void]]:
         lost = [k for k, one in enumerate(self.measured) if one["ending"] == UNRECOVERED]
@@ -171,7 +176,7 @@ class _Sampling:
         return int(time) if time.denominator == 1 or time >= 100 else float(f"{float(time):.3g}")
 
     def result(self, ended_by: Cause | None, is_shortened: bool) -> FailoverTimes:
-        everything = _table(self.measured)
+        everything = self.measured
         runs = everything[everything["ending"] != WITHOUT_FAULT]
         has_two_leaders = TWO_LEADERS.mask(everything)
         if not runs.size and not has_two_leaders.any():
@@ -216,6 +221,7 @@ class _Sampling:
             steps_left_out=tuple(name for names in left_out for name in names),
             warnings=self._sampler.warnings,
             is_shortened=is_shortened,
+            is_precise=is_precise(everything),
             ended_by=ended_by,
         )
 
