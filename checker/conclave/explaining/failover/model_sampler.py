@@ -40,6 +40,7 @@ from conclave.explaining.failover.periods import Period, has_open_cycle, period_
 from conclave.explaining.failover.sampler import Sampler
 from conclave.language.data.counters import with_dead_counters_of
 from conclave.language.data.sizes import Overflow, SizesTooLarge, open_sizes, resized
+from conclave.language.data.types import holds_instants
 from conclave.language.diagnostics.warnings import warnings_of
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
@@ -64,6 +65,8 @@ _MAX_THREADS = 8
 """Each finds the same locations again, and they take turns in Python between two runs."""
 _FIRST_CAPACITY = 4
 """Each step copies the whole state, so spare room slows the runs down."""
+_FIRST_CAPACITY_WITH_INSTANTS = 2
+"""Each place for an instant is compared with the others, so spare room also slows the compiler down."""
 _ROOMS = (1 << 12, 1 << 10, 1 << 8, 1 << 6, 1 << 4)
 """For numbers that grow. They are tried in turn, since several may have to fit into one message."""
 
@@ -246,7 +249,12 @@ def _with_room_in_links(model: Model) -> Model:
     """Guess the capacities, since a run that overflows one costs a compilation."""
     backlog = backlog_of_stalls(model)
     sizes = {size.name: value for size, value in open_sizes(model).items() if size.name in model.networks}
-    return resized(model, {name: max(value, _FIRST_CAPACITY + backlog.get(name, 0)) for name, value in sizes.items()})
+    guesses = {name: _first_capacity(model, name) + backlog.get(name, 0) for name in sizes}
+    return resized(model, {name: max(value, guesses[name]) for name, value in sizes.items()})
+
+
+def _first_capacity(model: Model, network: str) -> int:
+    return _FIRST_CAPACITY_WITH_INSTANTS if holds_instants(model.networks[network].carries) else _FIRST_CAPACITY
 
 
 def _with_fine_tick(model: Model) -> Model:
