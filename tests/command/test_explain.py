@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 import time
 from collections.abc import Callable
 from itertools import takewhile
@@ -13,6 +14,8 @@ import pytest
 
 from conclave.command import follow
 from conclave.command.main import main
+from conclave.command.reports import trace_data
+from conclave.command.reports.standalone import standalone_page
 from tests.editing import edited
 
 ETCD = Path(__file__).parent.parent / "systems" / "logs" / "etcd"
@@ -41,6 +44,21 @@ def test_explained(logs: list[str], capsys: pytest.CaptureFixture[str]) -> None:
     assert "the logs are a run of the model: 6 steps, 1 of which left no line" in out
     assert "node 0 is a" in out and "leads" in out
     assert "timeout" in Path("run.html").read_text()
+
+
+@pytest.mark.parametrize(("work", "is_embedded"), [(100, False), (10**6, True)])
+def test_a_report_embeds_only_a_model_that_compiles_fast(
+    logs: list[str], monkeypatch: pytest.MonkeyPatch, work: int, is_embedded: bool
+) -> None:
+    monkeypatch.setattr(standalone_page, "_MAX_WORK_FOR_LOGS", work)
+    assert main(["explain", "raft", *logs, "--report", "run.html"]) == 0
+    assert ('id="explorer"' in Path("run.html").read_text()) == is_embedded
+
+
+def test_only_the_last_steps_of_a_long_run_show_their_lines(logs: list[str], monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(trace_data, "LONG_RUN", 2)
+    assert main(["explain", "raft", *logs, "--report", "run.html"]) == 0
+    assert re.findall(r'"source": ?\[(.)', Path("run.html").read_text()) == [*"]]]]][["]
 
 
 def test_not_explained(logs: list[str], capsys: pytest.CaptureFixture[str]) -> None:

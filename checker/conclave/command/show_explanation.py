@@ -15,6 +15,7 @@ from conclave.base.numerals import plural
 from conclave.command.show_verdicts import mark
 from conclave.command.terminal import terminal_width, wrap_text
 from conclave.language.parameter_text import shown_parameters
+from conclave.semantics.results.engine_names import LOGS
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 from conclave.semantics.traces.trace_text import join_with_and, node_name, printable
 from conclave.systems.logs.elections import FailedElection
@@ -63,7 +64,7 @@ def explanation_result(report: Explanation, name: str) -> Run:
 
     doc = "The logs are a run of the model."
     verdict = Verdict(
-        property=PROPERTY, outcome=outcome, scope=scope, engine="logs", doc=doc, trace=report.trace, reason=reason
+        property=PROPERTY, outcome=outcome, scope=scope, engine=LOGS, doc=doc, trace=report.trace, reason=reason
     )
 
     parameters = {key: value for key, value in shown_parameters(report.trace.model).items() if value != "unlimited"}

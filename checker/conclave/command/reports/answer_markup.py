@@ -15,6 +15,7 @@ from itertools import product, takewhile
 from conclave.base.deadline import Deadline, OutOfTime, check_deadlines, under_deadline
 from conclave.base.errors import UsageError
 from conclave.base.work import RECORDED_STEP, spend
+from conclave.command.reports.flow import LONG_RUN
 from conclave.command.reports.markup import Markup, compressed_markup, element, join
 from conclave.command.reports.state_table import StateTable
 from conclave.command.reports.why_markup import findings_markup
@@ -36,6 +37,8 @@ _SHARE_WITH_OVERRUN = 0.42
 """An answer that is not finished here is abandoned, since in a long run it could take all that is left."""
 _SHARE_WITH_WRITES = 0.5
 """Up to here, the remaining stretches still get their last writes."""
+_PART_IF_LONG = 0.3
+"""A long run gets this part of each share, since drawing it takes seconds already."""
 _STEPS_PER_ANSWER = 2
 """Beside its recordings, an answer costs as much as this many."""
 _LOOK_BACK = 200
@@ -97,10 +100,11 @@ def _question(path: str, trace: Trace) -> WhyQuestion | None:
 
 
 def _answers(trace: Trace, questions: list[WhyQuestion], effort: Effort) -> Iterator[Markup]:
-    is_spent = effort.portion(_SHARE)
-    is_all_spent = effort.portion(_SHARE_WITH_WRITES)
+    part = _PART_IF_LONG if len(trace) > LONG_RUN else 1
+    is_spent = effort.portion(part * _SHARE)
+    is_all_spent = effort.portion(part * _SHARE_WITH_WRITES)
     answers = WhyAnswerer(trace, look_back=_LOOK_BACK)
-    overrun = Deadline(is_needless=effort.portion(_SHARE_WITH_OVERRUN), has_grace=False)
+    overrun = Deadline(is_needless=effort.portion(part * _SHARE_WITH_OVERRUN), has_grace=False)
 
     def whole_answer(question: WhyQuestion, at: int) -> Sequence[Section] | None:
         with suppress(OutOfTime), under_deadline(overrun):

@@ -30,6 +30,8 @@ from conclave.semantics.traces.trace_text import lane_name, node_name, short_nod
 
 MAX_LANES_WITH_IDLE = 16
 """With more parties than this, idle parties get no lane."""
+LONG_RUN = 1000
+"""In steps. A page spends less on each step of a longer run, as that of a log may be."""
 _MIN_LINE_WIDTH = 12
 _MAX_UNBROKEN = 14
 """The sides of five nodes fit on one line."""

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from conclave.command.reports.flow import MessageFlow
+from conclave.command.reports.flow import LONG_RUN, MessageFlow
 from conclave.command.reports.sequence.frame import arrow_tooltip
 from conclave.command.reports.state_table import StateTable
 from conclave.explaining.run_ending import describe_loop
@@ -26,6 +26,7 @@ def trace_data(flow: MessageFlow, is_whole: bool = False) -> dict[str, Any]:
     """Return the steps, states, messages and executed source lines of a trace.
 
     Steps refer to ``methods`` by index. For ``is_whole``, see ``StateTable.as_data``.
+    Only the last ``LONG_RUN`` steps get their lines, since tracing takes longer than the step.
     """
     trace = flow.trace
     model = trace.model
@@ -34,7 +35,8 @@ def trace_data(flow: MessageFlow, is_whole: bool = False) -> dict[str, Any]:
     steps = []
     tracer = LineTracer(model)
     for step in trace:
-        executed = tracer.executed_lines(step).items()
+        is_recent = step.number > len(trace) - LONG_RUN
+        executed = tracer.executed_lines(step).items() if is_recent else ()
         source = [[methods.setdefault(method, len(methods)), sorted(lines)] for method, lines in executed]
         steps.append(_step_data(flow, step) | {"source": source})
     table = StateTable(model, () if is_whole else trace.states, trace.choice, trace.initial)

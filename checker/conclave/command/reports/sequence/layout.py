@@ -10,7 +10,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 from itertools import accumulate, product
 
-from conclave.command.reports.flow import MessageFlow, drop_idle_lanes, wrap_partition_labels
+from conclave.command.reports.flow import LONG_RUN, MessageFlow, drop_idle_lanes, wrap_partition_labels
 from conclave.command.reports.sequence.frame import (
     BAND_WIDTH,
     BOX_CHAR_WIDTH,
@@ -49,7 +49,9 @@ DESKTOP_WIDTH = 860.0
 PHONE_WIDTH = 368.0
 _MIN_SPACING = 76.0
 _MAX_SPACING = 320.0
-_MAX_ROW_GROWTHS = 3
+_ROW_GROWTHS = (1, 1, 1, 0)
+"""The lines by which a crowded row grows after each round."""
+_ROW_GROWTHS_IF_LONG = (2, 0)
 _TRUNCATED_CHARS = 12
 """Length to which a label is truncated if it fits nowhere."""
 _STUB_LENGTH = 14.0
@@ -70,7 +72,7 @@ def layout_sequence(
 
     # Growing a row moves everything below it, so each round places all elements again.
     heights = [row_height(flow, number, folded) for number in range(len(flow.trace) + 1)]
-    for retries in range(_MAX_ROW_GROWTHS, -1, -1):
+    for growth in _ROW_GROWTHS_IF_LONG if len(flow.trace) > LONG_RUN else _ROW_GROWTHS:
         tops = tuple(accumulate(heights, initial=0.0))
         layout = SequenceLayout(flow, spacing, right + margin, tops[-1] + TAIL_HEIGHT + FOOTER_HEIGHT)
         layout.folded = folded
@@ -79,11 +81,11 @@ def layout_sequence(
         layout.partition_x = right
         layout.visible_width = min(layout.width, max(max_width, GUTTER + 2 * _MIN_SPACING))
 
-        crowded = set(_place_all(layout, may_hide=retries == 0))
+        crowded = set(_place_all(layout, may_hide=not growth))
         if not crowded:
             break
         for number in crowded:
-            heights[number] += LINE_HEIGHT
+            heights[number] += growth * LINE_HEIGHT
     return layout
 
 

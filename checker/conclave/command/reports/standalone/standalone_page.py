@@ -26,11 +26,13 @@ from conclave.language.timeouts.competition import present_timing
 from conclave.language.timeouts.timing import TooManyTicks
 from conclave.language.timers import refuse_instants
 from conclave.semantics.compiler.compile import compile_model
+from conclave.semantics.compiler.meter import WORK_PER_SECOND, Meter, metered
 from conclave.semantics.compiler.size_limits import compile_limits
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.checker import Checker
 from conclave.semantics.requests.memory_limit import default_memory
 from conclave.semantics.results.election_properties import unclaimed_properties
+from conclave.semantics.results.engine_names import LOGS
 from conclave.semantics.results.model_properties import state_properties
 from conclave.semantics.results.verdict import Outcome, Run
 from conclave.semantics.traces.trace import Trace
@@ -41,6 +43,8 @@ MAX_INSTANCES = 6000
 _SCRIPTS = ("values.js", "search.js", "flow.js", "places.js", "layout.js", "diagram.js", "answers.js")
 MAX_EMBEDDED_INSTANCES = 500
 """Models with more rule instances are not embedded: generating the page would take longer than most checks."""
+_MAX_WORK_FOR_LOGS = WORK_PER_SECOND
+"""No check has compiled a model that explains logs, and its sizes are meant for the interpreter."""
 
 
 @dataclass(frozen=True)
@@ -62,7 +66,12 @@ class StandalonePage:
 
 
 def standalone_page(
-    name: str, model: Model, check: Callable[[], Run], limit: int | None = None, memory: int | None = None
+    name: str,
+    model: Model,
+    check: Callable[[], Run],
+    limit: int | None = None,
+    memory: int | None = None,
+    work: int | None = None,
 ) -> StandalonePage:
     """Build the page of a model. Its steps are those of the first question.
 
@@ -70,6 +79,7 @@ def standalone_page(
     check: gives the verdicts. For a state property without one, the page searches the states in the browser.
     limit: the maximum number of rule instances (default ``MAX_INSTANCES``). Exceeding it raises ``UsageError``.
     memory: the limit in bytes for compiling.
+    work: the limit on the work of the compiler. Exceeding it raises ``UsageError``.
     """
     refuse_instants(model, "a page that explores", "use conclave explore without --output, or conclave run --report")
     unclaimed = unclaimed_properties(type(model))
@@ -78,7 +88,8 @@ def standalone_page(
     compile_system = partial(compile_model, properties=properties)
     with within_memory(memory or default_memory()):
         model = Checker.of(model).for_page([prop.name for prop in properties], check_with_open_sizes)
-        with compile_limits(model, compile_system, None):
+        limits = compile_limits(model, compile_system, None) if work is None else metered(Meter(work, _refuse))
+        with limits:
             system = compile_system(model)
 
     limit = limit or MAX_INSTANCES
@@ -95,6 +106,10 @@ def standalone_page(
     summary = " ".join((type(model).__doc__ or "").split("\n\n")[0].split())
     html = live_page(title, summary, script, warnings_of(model))
     return StandalonePage(title, html, (script, client_script()), system.model)
+
+
+def _refuse() -> None:
+    raise UsageError("the model takes too long to compile for a page")
 
 
 def _model_script(data: ModelData) -> str:
@@ -153,8 +168,9 @@ def embedded_explorer(run: Run, element_id: str = "explorer", embed_page: bool =
     if not embed_page:
         return EmbeddedExplorer(run, element_id, None)
 
+    work = _MAX_WORK_FOR_LOGS if all(verdict.engine == LOGS for verdict in run.verdicts) else None
     try:
-        page = standalone_page(run.name, run.model, lambda: run, MAX_EMBEDDED_INSTANCES)
+        page = standalone_page(run.name, run.model, lambda: run, MAX_EMBEDDED_INSTANCES, work=work)
     except ConclaveError, TooManyTicks:
         page = None  # A model that no page can hold still gets its report.
     return EmbeddedExplorer(run, element_id, page)
