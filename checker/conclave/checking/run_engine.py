@@ -41,6 +41,7 @@ from conclave.language.diagnostics.warnings import sorted_warnings, warnings_of
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.timeouts.parameters import SLOW_LINKS
 from conclave.refuting.first_runs.first_runs import take_first_runs
+from conclave.semantics.compiler.reuse import storing
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.election_properties import listed_claims
@@ -70,7 +71,8 @@ def run_engine(request: Request, name: str = EXPLORER) -> Run:
     if request.options.get("checkpoint"):
         from conclave.checking.zone_checkpoint import check_with_checkpoint
 
-        return check_with_checkpoint(request, name, _check_with_runner)
+        with storing():
+            return check_with_checkpoint(request, name, _check_with_runner)
     if certificate := request.options.get("certificate"):
         from conclave.checking.verdicts.certificates import without_unwritten_certificate
 

@@ -14,6 +14,17 @@ from conclave.semantics.transitions.system import TransitionSystem
 _SYSTEMS: ContextVar[list[TransitionSystem]] = ContextVar("systems")
 FINDINGS: ContextVar[list[Any]] = ContextVar("findings")
 """What ``deciding/sizes/growing_numbers.py`` has learned from its own systems."""
+IS_STORED = ContextVar("is stored", default=False)
+"""Whether a checkpoint will be found again by a hash of the code, which must therefore keep its form."""
+
+
+@contextmanager
+def storing() -> Iterator[None]:
+    token = IS_STORED.set(True)
+    try:
+        yield
+    finally:
+        IS_STORED.reset(token)
 
 
 @contextmanager
