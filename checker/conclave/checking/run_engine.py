@@ -41,7 +41,7 @@ from conclave.language.diagnostics.warnings import sorted_warnings, warnings_of
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.timeouts.parameters import SLOW_LINKS
 from conclave.refuting.first_runs.first_runs import take_first_runs
-from conclave.semantics.compiler.reuse import storing
+from conclave.semantics.compiler.prepared import storing
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.election_properties import listed_claims

@@ -1,8 +1,8 @@
-"""An attempt inherits steps, proofs and sizes, and answers as if it had prepared them itself."""
+"""A search reuses steps and proofs, an attempt also sizes, and each answers as if it had prepared them itself."""
 
 import pytest
 
-from conclave import Clocks, Election, Network, Param, Range, Var, check, invariant, receive, timeout, when
+from conclave import Clocks, Election, Network, Param, Range, Timer, Var, check, invariant, receive, timeout, when
 from conclave.base.thresholds import LOW_THRESHOLDS
 from conclave.checking import sizing
 from conclave.checking.adapters.explorer import obsolete_proof
@@ -10,9 +10,14 @@ from conclave.checking.adapters.explorer.zones import check as zone_check
 from conclave.checking.dispatch import dispatch
 from conclave.deciding.asking.log import recording
 from conclave.deciding.questions import longest_stall, with_longer_stall
+from conclave.engines.search.exploration import compile_for_search
+from conclave.engines.zones import phases
+from conclave.language.data.lifted_bounds import with_gap_limit
 from conclave.language.data.sizes import resized, size_overrides
 from conclave.language.data.variant import variant_of
-from conclave.semantics.compiler.prepared import Prepared, preparing
+from conclave.language.timeouts.waits import control_copy
+from conclave.semantics.compiler.meter import Meter
+from conclave.semantics.compiler.prepared import Prepared, preparing, storing, varying_cells
 from conclave.semantics.requests.forecast import SearchHistory
 from conclave.semantics.requests.request import Request
 
@@ -91,11 +96,94 @@ def test_another_class_inherits_nothing():
     assert search(Lenient(), prepared).holds
 
 
-def test_the_question_of_the_user_inherits_nothing():
+def test_the_question_of_the_user_reads_nothing_of_an_attempt():
     prepared = Prepared()
-    search(Ping(), prepared)
+    search(Ping(), prepared.copy())
+    assert prepared == Prepared()
     search(Ping(), prepared, inherits=False)
+    search(Ping(), prepared, inherits=False)
+    assert len(prepared.compilations) == 1
+
+
+def test_a_checkpoint_shares_nothing():
+    prepared = Prepared()
+    with storing():
+        search(Ping(), prepared)
+        search(Ping(), prepared)
+        with preparing(prepared):
+            assert not varying_cells(control_copy(Ping()))
     assert len(prepared.compilations) == 2
+
+
+class Leased(Ping):
+    """The same deadline, with a ``Timer``. Only a later predicate asks whether 200 are left."""
+
+    left = Timer(most=500)
+
+    @timeout(by=None, after=100)
+    def send(self):
+        when(self.stage == 0)
+        self.stage = 1
+        self.left = 500
+        self.net.send(0, 1, True)
+
+    @timeout(by=None, after=0)
+    def miss(self):
+        when(self.stage == 1 and self.left == 0)
+        self.stage = 3
+
+    def is_nearly_over(self):
+        return self.left <= 200
+
+
+def test_shorter_stalls_share_their_phases(monkeypatch):
+    built = []
+    build = phases.Phases.__init__
+    monkeypatch.setattr(phases.Phases, "__init__", lambda *given: built.append(1) or build(*given))
+    prepared = Prepared()
+    signs = [search(with_stall(Leased(), stall), prepared).verdict(PUNCTUAL).sign for stall in (600, 489, 490)]
+    assert signs == ["✗", "✓", "✗"]
+    assert len(prepared.compilations) == len(built) == 1
+
+
+def test_each_search_has_the_phases_of_its_own_predicates():
+    def cuts(*predicates):
+        system = compile_for_search(Request(control_copy(Leased())), [])
+        for predicate in predicates:
+            system.compile_predicate("later", predicate)
+        (found,) = phases.phases_of(system).cuts.values()
+        return found
+
+    with preparing(Prepared()):
+        finer = cuts(Leased.is_nearly_over)
+        assert len(cuts()) == len(finer) - 1
+        assert cuts(Leased.is_nearly_over) == finer
+
+
+@pytest.mark.parametrize("slow_links", [1, 0])
+def test_a_later_compilation_finds_the_same_constants_sooner(slow_links):
+    def compiled(model):
+        meter = Meter()
+        return compile_for_search(Request(control_copy(model)), [], meter).constants, meter.work
+
+    later = resized(Counting(slow_links=slow_links), {"int": 16, "net": 8})
+    constants, work = compiled(later)
+    with preparing(Prepared()):
+        compiled(Counting())
+        seeded_constants, seeded_work = compiled(later)
+    assert seeded_constants == constants
+    assert seeded_work < work
+
+
+class Mutual(Ping):
+    """Both nodes send, so they are symmetric."""
+
+    @timeout(by=None, after=100)
+    def send(self):
+        when(self.stage == 0)
+        self.stage = 1
+        self.net.send(0, 1, True)
+        self.net.send(1, 0, True)
 
 
 @pytest.mark.parametrize(
@@ -106,9 +194,22 @@ def test_shorter_stalls_share_their_proofs(monkeypatch, module, proof):
     calls = []
     monkeypatch.setattr(module, proof, lambda *given, **named: calls.append(proof) or prove(*given, **named))
     prepared = Prepared()
-    for model in (with_stall(Ping(), 400), with_stall(Ping(), 300), Ping(slow_links=0)):
+    for model in (with_stall(Mutual(), 400), with_stall(Mutual(), 300), Mutual(slow_links=0)):
         assert search(model, prepared, history=SearchHistory(has_many_zones=True, drops_messages=True)).holds
     assert len(calls) == 2
+
+
+def test_a_proof_that_has_found_nothing_is_not_repeated_with_other_sizes(monkeypatch):
+    calls = []
+    monkeypatch.setattr(obsolete_proof, "_preserves_all_properties", lambda *_: calls.append("obsolete"))
+    find = zone_check.find_renamings
+    monkeypatch.setattr(zone_check, "find_renamings", lambda *a, **k: calls.append("symmetry") or find(*a, **k))
+    prepared = Prepared()
+    for capacity in (4, 8):
+        model = resized(with_stall(Ping(), 400), {"net": capacity})
+        assert search(model, prepared, history=SearchHistory(has_many_zones=True, drops_messages=True)).holds
+    assert len(prepared.compilations) == 2
+    assert sorted(calls) == ["obsolete", "symmetry"]
 
 
 class Counting(Ping):
@@ -140,6 +241,14 @@ def test_a_smaller_scope_begins_with_saturated_gaps():
     with recording() as searches:
         assert search(Endless(slow_links=0), prepared).verdict(PUNCTUAL).sign == "✓"
     assert all(entry.variant.gap_limit for entry in searches)
+
+
+def test_other_gaps_share_their_steps():
+    prepared = Prepared()
+    with preparing(prepared):
+        for limit in (3, 5):
+            compile_for_search(Request(control_copy(with_gap_limit(Endless(), limit))), [])
+    assert len(prepared.compilations) == 1
 
 
 def test_a_size_that_the_model_gives_stays():

@@ -3,7 +3,7 @@
 import pytest
 
 from conclave.checking.run_engine import run_engine
-from conclave.refuting.timed.timed_runs import TimedRuns
+from conclave.refuting.timed.timed_runs import TimedRuns, _first_capacity
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome
 from tests.checking.scopes.heartbeats import FOLDS, SOURCE
@@ -94,3 +94,29 @@ def test_simulate_gets_past_long_timeouts():
 def test_simulate_keeps_to_its_options():
     result = run_engine(Request(counting(), options={"runs": 7, "steps": 9}), "simulate")
     assert result.verdict("small").reason.endswith("7 timed runs of up to 9 steps")
+
+
+STAMPED = """
+from conclave import *
+
+class Stamped(Election):
+    n = Param(2)
+    latency = Param(10)
+    net = Network(Election.Node, carries={carries})
+
+    @timeout(i=Election.Node, after=100)
+    def beat(self, i):
+        pass
+
+    @receive(net)
+    def hear(self, i, sender, message):
+        pass
+
+    def is_leader(self, i):
+        return False
+"""
+
+
+def test_a_link_with_timestamps_gets_no_spare_room():
+    plain, stamped = (define(STAMPED.format(carries=carries))["Stamped"]() for carries in ("bool", "Instant"))
+    assert _first_capacity(stamped, "net") <= stamped.networks["net"].capacity < _first_capacity(plain, "net")

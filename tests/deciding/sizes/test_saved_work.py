@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from conclave import Election, Map, Network, Param, check, receive, timeout, when, within
+from conclave import Election, Map, Network, Param, check, receive, rule, timeout, when, within
 from conclave.base.thresholds import LOW_THRESHOLDS
 from conclave.checking.sizing import check_with_sizing
 from conclave.deciding.asking.log import recording
@@ -13,6 +13,7 @@ from conclave.engines.zones.search import ZoneSearch
 from conclave.language.data.sizes import resized
 from conclave.language.data.variant import variant_of
 from conclave.loading.find_model import find_model
+from conclave.semantics.compiler.reuse import reusing_systems
 from conclave.semantics.requests.request import Request
 from tests.engines.zones.timed_models import Pinged
 
@@ -95,6 +96,57 @@ def test_the_copy_without_bounds_is_compiled_once_for_its_analyses(monkeypatch):
     monkeypatch.setattr(growing_numbers, "compile_model", compile_model)
     assert check(Terms, slow_links=0, properties="uniqueness").holds
     assert copies.count(True) == 1
+
+
+class Burst(Election):
+    """The last of five messages of one step has the term, and its receiver compares that with 9."""
+
+    n = Param(2)
+    term = Map(Election.Node, int)
+    is_old = Map(Election.Node, bool)
+    net = Network(Election.Node, carries=int)
+
+    @rule
+    def announce(self):
+        self.term[0] += 1
+        for _ in range(4):
+            self.net.send(0, 1, 0)
+        self.net.send(0, 1, self.term[0])
+
+    @receive(net)
+    def on_term(self, i, sender, term):
+        self.is_old[i] = term > 9
+
+    def is_leader(self, i):
+        return i == 0
+
+
+class Watchful(Burst):
+    @rule
+    def note_backlog(self):
+        when(self.net.count(0, 1) > 100 and self.term[0] > 20)
+        self.is_old[0] = True
+
+
+def anchors(model, capacities):
+    with reusing_systems():
+        found = (growing_numbers.growing_numbers(Request(resized(model, {"net": size}))) for size in capacities)
+        return [max(one.anchor for one in numbers.classes) for numbers in found]
+
+
+@pytest.mark.soundness
+def test_one_analysis_serves_short_and_long_links(monkeypatch):
+    copies = []
+    usual = growing_numbers.compile_model
+    monkeypatch.setattr(growing_numbers, "compile_model", lambda *a, **k: copies.append(1) or usual(*a, **k))
+    assert all(anchor >= 9 for anchor in anchors(Burst(), (5, 8, 16, 32)))
+    assert len(copies) == 2  # the first shows that nothing looks into a link
+
+
+@pytest.mark.soundness
+def test_a_longer_link_is_analyzed_anew():
+    short, long = anchors(Watchful(), (8, 128))
+    assert short < 20 <= long
 
 
 @pytest.mark.middle

@@ -5,15 +5,23 @@ import pytest
 from conclave import Election, Map, Network, Param, Range, invariant, receive, timeout, when
 from conclave.base import work as counted_work
 from conclave.base.deadline import Deadline, check_deadlines
-from conclave.base.work import STORED_ZONE, recording_backstops, spend, unmetered
+from conclave.base.work import RENAMED_TERM, STORED_ZONE, Tally, recording_backstops, spend, tallying, unmetered
 from conclave.base.worker import worker_processes
 from conclave.checking.adapters.explorer import dropping, obsolete_proof
 from conclave.checking.adapters.explorer.zones import check as zone_check
 from conclave.checking.adapters.explorer.zones import proof_budget
+from conclave.checking.adapters.explorer.zones.eager import EagerFindings
 from conclave.checking.dispatch import dispatch
+from conclave.deciding import budgets
 from conclave.engines.confluence import ignored_messages
 from conclave.engines.search.memory import memory_search
+from conclave.engines.search.symmetry.proof import SymmetryProver
 from conclave.engines.zones import search
+from conclave.engines.zones.automaton import Automaton
+from conclave.engines.zones.symmetry import find_renamings
+from conclave.language.timeouts.waits import control_copy
+from conclave.loading.find_model import find_model
+from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.requests import forecast
 from conclave.semantics.requests.forecast import SearchHistory
 from conclave.semantics.requests.request import Request
@@ -203,3 +211,43 @@ def test_a_slow_machine_drops_the_same_messages(delay_obsolete, monkeypatch, zon
     result, _, work = chatter(zones)
     assert (result.figures.states, work) == (usual.figures.states, usual_work)
     assert any("skipping ignored messages" in verdict.scope for verdict in result.verdicts)
+
+
+@pytest.mark.parametrize("patience", [0.0, 100.0])
+def test_the_proof_of_obsolete_messages_waits_for_eager_steps_only_so_long(monkeypatch, patience):
+    monkeypatch.setattr(zone_check, "MANY_ZONES", 20)
+    monkeypatch.setattr(search, "_SLICE", 100)
+    monkeypatch.setattr(budgets, "WORK_BEFORE_EAGER_STEPS", 0.0)
+    monkeypatch.setattr(budgets, "WORK_OF_EAGER_STEPS_ALONE", patience)
+    monkeypatch.setattr(EagerFindings, "is_promising", True)
+    proofs = []
+    monkeypatch.setattr(obsolete_proof, "_preserves_all_properties", lambda *_: proofs.append(1))
+    model = find_model("bully-timed")(n=3, slow_links=0)
+    request = Request(model, properties=["uniqueness"], prefers_zones=True, threads=1)
+    assert dispatch(request.with_policy(may_drop_messages=True, may_use_hulls=True), "explorer").holds
+    assert len(proofs) == (patience == 0)
+
+
+class Ranked(Counters):
+    """No two nodes are alike, but only a proof shows that."""
+
+    n = Param(5)
+
+    @timeout(i=Election.Node, after=(100, 1000))
+    def step(self, i):
+        when(self.count[i] < 11 - i)
+        self.count[i] += 1
+
+
+@pytest.mark.parametrize(("may_give_up", "expected"), [(True, 3), (False, 11)])
+def test_the_search_for_a_symmetry_ends_after_three_failed_proofs(monkeypatch, may_give_up, expected):
+    """Five nodes have ten transpositions and a rotation."""
+    tried = []
+    prove = SymmetryProver.is_symmetry
+    monkeypatch.setattr(SymmetryProver, "is_symmetry", lambda *given: tried.append(1) or prove(*given))
+    automaton = Automaton(compile_model(control_copy(Ranked(crashes=0)), []))
+    counter = Tally()
+    with tallying(counter):
+        assert len(find_renamings(automaton, [], may_give_up=may_give_up)) == 1
+    assert len(tried) == expected
+    assert counter.counts[RENAMED_TERM]

@@ -12,7 +12,6 @@ from __future__ import annotations
 from collections.abc import Callable, Hashable, Iterator
 from contextlib import suppress
 from dataclasses import replace
-from functools import partial
 from math import inf
 from typing import TYPE_CHECKING, Any, NamedTuple
 
@@ -24,6 +23,7 @@ from conclave.language.data.variant import Variant, variant_of
 from conclave.language.model import Model
 from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import NO_MODEL_ERROR
+from conclave.semantics.compiler.prepared import current, preparing
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.verdict import Run
@@ -138,4 +138,9 @@ class JobsAhead:
 
 def _search_job(request: Request, ask: Ask) -> Job[Run]:
     key = key_of(EXPLORER, request.model, request.tactics.max_states)
-    return Job(key, request.model, partial(ask, request, EXPLORER))
+
+    def search() -> Run:
+        with preparing(current().copy()):  # a fork could not pass on what it prepares
+            return ask(request, EXPLORER)
+
+    return Job(key, request.model, search)

@@ -17,7 +17,6 @@ from conclave.deciding.time_method import time_method
 from conclave.engines.liveness.graph.labels import queues_with_unstable_head
 from conclave.engines.liveness.graph.step_names import parse_step_names
 from conclave.engines.liveness.resolve import resolve_atoms
-from conclave.language.data.lifted_bounds import is_saturated
 from conclave.language.data.sizes import (
     INITIAL_SIZE,
     INT_SIZE,
@@ -28,17 +27,25 @@ from conclave.language.data.sizes import (
     resized,
     size_overrides,
 )
+from conclave.language.data.types import holds_instants
 from conclave.language.data.variant import VARIANT, variant_of
 from conclave.language.election import has_leaders
 from conclave.language.formulas.formula import atoms_of, steps_of
 from conclave.language.model import Model
+from conclave.language.network import fifo_networks
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.rules import Fairness
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import control_copy
 from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.compiler.number_uses import LongRange, NumberUses, RecordingTerms, UndecidedTerms, Uses
-from conclave.semantics.compiler.reuse import FINDINGS
+from conclave.semantics.compiler.prepared import (
+    current,
+    ignores_link_contents,
+    offer_compiler_hints,
+    saturation_effects,
+    varying_cells,
+)
 from conclave.semantics.interpreter.clocked_steps import is_owed_a_leader
 from conclave.semantics.interpreter.gaps import NumberClass
 from conclave.semantics.interpreter.number_slots import Encoding, Slot, matching_slots, number_slots, slot_values
@@ -52,6 +59,7 @@ MAX_ROOM = 1 << 16
 """Another ``int`` may hold a duration, such as a minute in milliseconds."""
 _NARROW_INTS = (16, 8, INITIAL_SIZE)
 """The first of these that compiles shows which numbers flow into each other. ``10 ** 15`` still fits into a word."""
+_ROOMY_LINK = 64
 _MAX_ANCHOR = 256
 _MAX_REACH = 32
 """A search counts up to these in full."""
@@ -171,28 +179,68 @@ def _names_in(classes: Iterable[Uses]) -> set[str]:
 
 
 def _compiled(request: Request, width: int, terms: type[RecordingTerms] = RecordingTerms) -> TransitionSystem:
-    """Compile once for all questions of a check that ask less, or differ only in what the analysis does not read."""
-    model = resized(request.model, {INT_SIZE: width})
-    variant = replace(variant_of(model), gap_limit=None, has_lasting_faults=False, asks_only_untied=False)
-    identity = type(model), {**model.parameters, VARIANT: variant}, is_saturated(model), terms
-    names = request.selection.names - {NO_MODEL_ERROR.name, NO_STARVED_TIMEOUT.name}
-    kept: list[tuple[object, Set[str], TransitionSystem]] = FINDINGS.get([])
-    for other, asked, system in kept:
-        if other == identity and names <= asked:
-            return system
+    """Return a copy with so many values of an ``int``, which mostly serves the later sizes of its links, too.
 
+    Whatever flows through a short link flows through a longer one, unless the model looks into it. The converse fails:
+    a step that sends more messages than a link holds ends there.
+    """
+    model = resized(request.model, {INT_SIZE: width})
+    if (system := _prepared(request, model, terms)) is not None:
+        return system
+    if links := _roomy_links(request, model):
+        with suppress(ModelMistake):
+            roomy = resized(model, links)
+            system = _prepared(request, roomy, terms) or _compiled_anew(request, roomy, terms)
+            if not system.inspected_networks:
+                return system
+    return _compiled_anew(request, model, terms)
+
+
+def _roomy_links(request: Request, model: Model) -> dict[str, int]:
+    """Return a capacity for each network whose spare room is known to cost the compiler nothing."""
+    if not ignores_link_contents(_as_searched(request, model)) or any(rule.at_head for rule in model.rules):
+        return {}
+    queues = {name for name in fifo_networks(model) if not holds_instants(model.networks[name].carries)}
+    return {size.name: max(value, _ROOMY_LINK) for size, value in open_sizes(model).items() if size.name in queues}
+
+
+def _as_searched(request: Request, model: Model) -> Model:
+    return control_copy(model) if time_method(request).is_by_zones else model
+
+
+def _question(model: Model, terms: type[RecordingTerms]) -> object:
+    """Leave out what the analysis does not read."""
+    variant = replace(variant_of(model), gap_limit=None, has_lasting_faults=False, asks_only_untied=False)
+    return type(model), {**model.parameters, VARIANT: variant}, saturation_effects(model), terms
+
+
+def _subjects(request: Request, model: Model) -> set[object]:
+    """Return the properties and the rules that an analysis has to follow."""
+    names = request.selection.names - {NO_MODEL_ERROR.name, NO_STARVED_TIMEOUT.name}
+    return {*names, *(("rule", rule.name) for rule in model.rules)}
+
+
+def _prepared(request: Request, model: Model, terms: type[RecordingTerms]) -> TransitionSystem | None:
+    """Return the system of an earlier question of the check that has asked at least as much."""
+    earlier = current().answers_to(_question(model, terms))
+    return next((system for subjects, system in earlier if _subjects(request, model) <= subjects), None)
+
+
+def _compiled_anew(request: Request, model: Model, terms: type[RecordingTerms]) -> TransitionSystem:
     try:
-        system = _compiled_anew(request, model, terms())
+        system = _with_predicates(request, model, terms())
     except LongRange:
         raise ModelMistake("a range() ends at an int", "declare that number as a Range") from None
-    kept.append((identity, names, system))
+    current().answers.append((_question(model, terms), (_subjects(request, model), system)))
+    offer_compiler_hints(system)
     return system
 
 
-def _compiled_anew(request: Request, model: Model, terms: RecordingTerms) -> TransitionSystem:
+def _with_predicates(request: Request, model: Model, terms: RecordingTerms) -> TransitionSystem:
     with interruptible(request.deadline):
-        compiled = control_copy(model) if time_method(request).is_by_zones else model
-        system = compile_model(compiled, list(request.selection.states), terms, lists_mistakes=False)
+        compiled = _as_searched(request, model)
+        states = list(request.selection.states)
+        system = compile_model(compiled, states, terms, lists_mistakes=False, varying=varying_cells(compiled))
         for prop, formula in request.selection.temporal:
             parts = []
             with suppress(UsageError):  # the search reports it

@@ -10,6 +10,7 @@ from collections import UserList
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from fractions import Fraction
+from functools import lru_cache
 from itertools import count, islice, product
 from math import inf, prod
 from numbers import Real
@@ -223,7 +224,12 @@ def _listed_once(
 
 
 def _samples(read_types: Sequence[Type], numbers: Sequence[int]) -> list[list[Plain]]:
-    return [list(islice(_sample(typ, numbers), _MAX_STATES + 1)) for typ in read_types]
+    return [_first_values(typ, tuple(numbers)) for typ in read_types]
+
+
+@lru_cache(8)  # the timers of a rule mostly read the same types
+def _first_values(typ: Type, numbers: tuple[int, ...]) -> list[Plain]:
+    return list(islice(_sample(typ, numbers), _MAX_STATES + 1))
 
 
 def _in_all_states(

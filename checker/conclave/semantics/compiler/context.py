@@ -93,6 +93,8 @@ class Cells:
     """Each opaque constant and how the model uses it, keyed by ``id``. See ``special_methods.py``."""
     possible_bits: dict[int, int] = field(default_factory=dict)
     """For some cells that hold a set, a mask of the elements that it is assumed to be limited to."""
+    shares_terms: bool = False
+    """Whether other searches may build expressions, too. Their number then depends on which of them run in forks."""
     inspected_networks: set[str] = field(default_factory=set)
     meter: Meter = field(default_factory=Meter)
     number_checks: NumberChecks | None = None
@@ -103,7 +105,7 @@ class Cells:
         """Add some evaluated nodes to the meter, and the expressions that were built since the last call."""
         built = self.terms.size - self._counted_terms
         self._counted_terms += built
-        spend(COMPILED_NODE, nodes + built)
+        spend(COMPILED_NODE, nodes if self.shares_terms else nodes + built)
         self.meter.add(nodes + built)
 
     def read(self, number: int, used: set[int]) -> Expr:

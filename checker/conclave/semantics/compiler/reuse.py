@@ -4,39 +4,25 @@ from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from contextvars import ContextVar
 from dataclasses import replace
-from typing import Any
 
 from conclave.language.model import Model
 from conclave.language.properties import Property
+from conclave.semantics.compiler.prepared import current, preparing
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.transitions.system import TransitionSystem
 
 _SYSTEMS: ContextVar[list[TransitionSystem]] = ContextVar("systems")
-FINDINGS: ContextVar[list[Any]] = ContextVar("findings")
-"""What ``deciding/sizes/growing_numbers.py`` has learned from its own systems."""
-IS_STORED = ContextVar("is stored", default=False)
-"""Whether a checkpoint will be found again by a hash of the code, which must therefore keep its form."""
-
-
-@contextmanager
-def storing() -> Iterator[None]:
-    token = IS_STORED.set(True)
-    try:
-        yield
-    finally:
-        IS_STORED.reset(token)
 
 
 @contextmanager
 def reusing_systems(known: Sequence[TransitionSystem] = ()) -> Iterator[None]:
     """Within the block, the name of a property must always mean the same."""
     token = _SYSTEMS.set([*known])
-    findings = FINDINGS.set([])
     try:
-        yield
+        with preparing(current()):
+            yield
     finally:
         _SYSTEMS.reset(token)
-        FINDINGS.reset(findings)
 
 
 def keep_system(system: TransitionSystem) -> None:

@@ -18,6 +18,7 @@ from conclave.engines.bdd.forking import release_managers
 from conclave.language.data.variant import copy_model
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
+from conclave.semantics.compiler.prepared import Prepared, preparing
 from conclave.semantics.compiler.reuse import kept_systems, reusing_systems
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
@@ -55,7 +56,7 @@ def start_engine(request: Request, engine: str, role: PortfolioRole) -> Worker:
             role.options,
             is_beside_explorer=True,
         )
-        with reusing_systems(compiled):
+        with preparing(Prepared()), reusing_systems(compiled):  # when it begins depends on the clock
             _answer(own, engine, channel)
 
     if engine in (BDD, POR) and not release_managers():

@@ -11,7 +11,7 @@ from math import inf
 from conclave.base.deadline import OutOfTime, check_deadlines, interruptible, under_deadline
 from conclave.base.stopwatch import REDUCTIONS, activity
 from conclave.base.thresholds import threshold
-from conclave.base.work import Allowance, is_metered, spending
+from conclave.base.work import DIAGRAM_NODE, Allowance, is_metered, spending, tally
 from conclave.checking.engine import has_bdd_library
 from conclave.deciding import budgets
 from conclave.deciding.violations import formula_errors
@@ -67,6 +67,7 @@ class ObsoleteProof:
             while limit > 0:
                 work, links = self._next_turn(is_limited=limit < inf)
                 self._account.charge(OBSOLETE_MESSAGES, _COST_FACTOR * work)
+                tally(DIAGRAM_NODE, int((_COST_FACTOR - 1) * work / DIAGRAM_NODE.seconds(1)))  # it has spent the rest
                 limit -= _COST_FACTOR * work
                 if links is not None:
                     self.close()

@@ -4,11 +4,12 @@ So a search that ends soon does not wait for a hard proof, and a long one still 
 obsolete messages goes on in turns. That of symmetry cannot pause, so it is tried again once it can have twice as much.
 """
 
+from collections import Counter
 from collections.abc import Callable
 from math import inf
 
 from conclave.base.deadline import OutOfTime, interruptible
-from conclave.base.work import Allowance, spending
+from conclave.base.work import Allowance, Tally, Unit, spending, tallying
 from conclave.checking.zone_checkpoint import active_checkpoint
 from conclave.semantics.requests.request import Request
 
@@ -61,6 +62,13 @@ class ProofBudget:
 
     def note(self, proof: str, is_postponed: bool) -> None:
         self.postponed = self.postponed | {proof} if is_postponed else self.postponed - {proof}
+
+
+def tallied[T](work: Callable[[], T]) -> tuple[T, Counter[Unit]]:
+    """Return a result with its work, which the caller passes to ``tally`` whichever process has done it."""
+    counter = Tally()
+    with tallying(counter):
+        return work(), counter.counts
 
 
 def attempt[T](limit: float, prove: Callable[[], T]) -> tuple[T | None, float]:
