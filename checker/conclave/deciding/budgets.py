@@ -111,6 +111,8 @@ TICK_STATES = 5_000_000
 """The limit for what zones leave undecided: some seconds. After a violation, it is a tenth of that."""
 MAX_FOLDED_ZONES = 150_000
 """A few seconds. Folding that takes more is mostly no smaller than the search with the longest stall."""
+FOLDED_ZONES_OF_ATTEMPT = 2_000_000
+"""The attempt has a budget of work, too, which mostly ends first."""
 MIN_FOLDED_ZONES = 20_000
 FOLDED_ZONES_PER_STATE = 4
 

@@ -3,6 +3,8 @@
 import os
 import signal
 import time
+from collections import Counter
+from math import sqrt
 from unittest.mock import patch
 
 import pytest
@@ -53,14 +55,14 @@ def narrow(proof):
     return proof.revise_proof(bounded_by=(Cutoff(CutoffKind.STALL, "for stalls up to 9"),))
 
 
-def check(model, properties, *attempts, threads=1):
+def check(model, properties, *attempts, threads=1, pause=0.05):
     """The user's question is slow, and never ends."""
 
     def endless(question, engine):
         with interruptible(question.deadline):
             while True:
                 work(question, 0.3)
-                time.sleep(0.05)
+                time.sleep(pause)
 
     request = Request(model, properties=properties, threads=threads, is_single=True, is_interactive=True)
     with (
@@ -113,3 +115,23 @@ def test_ctrl_c_during_the_last_wait_interrupts_the_check(proof, monkeypatch):
 def test_one_violation_does_not_hide_another_of_a_smaller_configuration(attempt):
     standing = Standing(Ledger(Request(Rounds())), sampled={"uniqueness"}, is_hopeless=True)
     assert attempt.share(standing) > 0
+
+
+def test_an_attempt_without_reports_yields_to_one_that_has_them(proof):
+    """Both have a share of 1. With the square root of the work, the silent one gets a third of 60 seconds."""
+    done = Counter()
+
+    def silent(question, check):
+        yield Report()
+        while True:
+            done["silent"] += 1
+            work(question, 1.0)
+
+    def reporting(question, check):
+        for _ in range(60):
+            work(question, 1.0)
+            yield Report()
+        yield Report(answers=[StandInAnswer(THE_MODEL, proof)], finished=GOAL)
+
+    assert check(Rounds(), GOAL, guess(silent), guess(reporting, name="other"), pause=0).holds
+    assert abs(done["silent"] - sqrt(2 * 4 * 60 - 4 * 4)) < 2

@@ -36,7 +36,8 @@ def test_a_violation_and_folded_links_end_the_check() -> None:
     result, lines = checked(FOLDS(crashes=1), longest=551)
     assert signs(result) == "✗✓✓" and str(result.failover) == "557"
     holds = "uniqueness, termination and recovery hold; longest time without a leader: 557 after the last fault"
-    assert lines[:2] == [f"without stalls: {holds}", f"for stalls up to 101: {holds}"]
+    assert lines[0] == f"without stalls: {holds}"
+    assert any(line.startswith("for stalls up to 551: uniqueness is violated") for line in lines)
 
 
 def test_one_thread_gets_the_same_answers_without_a_fork(monkeypatch) -> None:

@@ -118,8 +118,7 @@ class Agenda:
                 self._use_up_leads()  # only such a verdict can lose to a run of an attempt
                 found = replace(found, interrupted=found.interrupted or self._request.deadline.is_interrupted)
             self._turns.pause()
-            folded = (report.folded for report in self._standing.all_reports if report.folded is not None)
-            self._folded.result = self._folded.result or next(folded, None)
+            self._folded.result = self._standing.folded
         return found
 
     def _on_progress(self, progress: Progress) -> None:

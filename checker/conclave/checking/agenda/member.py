@@ -58,8 +58,10 @@ class Member:
     _opened: dict[int, Report] = field(default_factory=dict)
 
     def set_share(self, share: float) -> None:
-        self.share = share
-        self.allowed = max(self.allowed, self.granted + share * budgets.LEAD_WORK)
+        """Set the share of its row, less what a long silence costs. A search that keeps growing is silent."""
+        silence = self.granted - (self.task.messages[self.counted - 1].work if self.counted else 0.0)
+        self.share = share if silence <= self.attempt.patience else share * self.attempt.patience / silence
+        self.allowed = max(self.allowed, self.granted + self.share * budgets.LEAD_WORK)
 
     @property
     def lags(self) -> bool:

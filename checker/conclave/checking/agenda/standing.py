@@ -6,7 +6,10 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
 from conclave.deciding.asking.ledger import Ledger
-from conclave.deciding.evidence import Tried
+from conclave.deciding.asking.search import FoldedSearch
+from conclave.deciding.decision import decide
+from conclave.deciding.evidence import THE_MODEL, ForAnyStall, Tried
+from conclave.deciding.questions import longest_stall
 from conclave.semantics.results.verdict import Run
 from conclave.semantics.results.weaker import Trial, TrialKind, WeakerAnswer
 
@@ -42,6 +45,25 @@ class Standing:
             kept = self.ledger.offer(stand_in, verdict, name)
             if kept is not None and kept.is_proof and report.found is not None:
                 self.widest = report.found
+        if report.found is not None and self.folded is not None:
+            self._extend_to_any_stall()
+
+    @property
+    def folded(self) -> Run | None:
+        return next((report.folded for report in self.all_reports if report.folded is not None), None)
+
+    def _extend_to_any_stall(self) -> None:
+        """Offer the folded proofs for each check with a shorter stall. Those of the longest come last, and so stay."""
+        from conclave.checking.scopes.any_stall import any_stall
+        from conclave.checking.scopes.folded_links import ANY_STALL
+
+        checks = (report.found for report in self.all_reports if report.found is not None)
+        for found in sorted(checks, key=lambda found: longest_stall(found.model)):
+            evidence = [*any_stall(self.ledger.request, found, FoldedSearch(self.folded))]
+            wider = decide(found, evidence)
+            for name in (piece.folded.property for piece in evidence if isinstance(piece, ForAnyStall)):
+                if self.ledger.offer(THE_MODEL, wider.verdict(name), ANY_STALL) is not None:
+                    self.widest = wider
 
     def has_heard(self, name: str) -> bool:
         return bool(self.reports.get(name))

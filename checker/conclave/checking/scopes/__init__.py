@@ -7,6 +7,7 @@ name. A run counts in any scope once it is one of the user's model.
 * Random runs try the user's own scope (``random_runs.py``).
 * So does a search that ends at the first leader, and answers only *termination* (``until_goal.py``).
 * So does a search of the runs with few races (``few_races.py``), and one from a settled cluster (``from_settled.py``).
+* Folded links cover a stall of any length (``folded_links.py``).
 * The harder ones follow if a ◐ remains: a stall of any length (``any_stall.py``), wider limits (``wider_limits.py``),
   and a link that stays silent (``refuting/timed/silent_link.py``).
 

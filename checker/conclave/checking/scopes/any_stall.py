@@ -22,6 +22,7 @@ from conclave.deciding.time_method import allows_zones
 from conclave.deciding.timing.assumptions import assumptions_on_links
 from conclave.language.data.lifted_bounds import is_saturated
 from conclave.language.data.variant import copy_model, variant_of
+from conclave.language.model import Model
 from conclave.language.timeouts.parameters import SLOW_LINKS
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import has_phases
@@ -37,7 +38,7 @@ FOLDED_LINKS = StandIn(Relation.OVER_APPROXIMATION)
 def any_stall(request: Request, result: Run, kept: FoldedSearch, max_zones: int | None = None) -> Iterator[Evidence]:
     """Extend the proofs of ``result`` from its bounded stall to any. Search only if no search is ``kept``."""
     proofs = [verdict for verdict in result.verdicts if _names_only_stall(verdict)]
-    if not proofs or result.interrupted or not _may_fold(request, result):
+    if not proofs or result.interrupted or result.counted is not None or not may_fold(request, result.model):
         return
     sequence = SearchSequence(request, result)
     folding = StandInSearch(FOLDED_LINKS, partial(_search, result, kept, max_zones), _names_only_stall)
@@ -76,8 +77,9 @@ def _names_only_stall(verdict: Verdict) -> bool:
     return verdict.is_proof and not is_cut_off and kinds == [CutoffKind.STALL]
 
 
-def _may_fold(request: Request, result: Run) -> bool:
-    return _is_wanted(request) and _is_sound(request) and _may_succeed(result)
+def may_fold(request: Request, model: Model) -> bool:
+    """``model`` is that of the request, perhaps with the sizes and gaps of a search."""
+    return _is_wanted(request) and _is_sound(request) and _may_succeed(model)
 
 
 def _is_wanted(request: Request) -> bool:
@@ -106,11 +108,10 @@ def _is_sound(request: Request) -> bool:
     return Traits.of(request.model).has_editable_rules
 
 
-def _may_succeed(result: Run) -> bool:
+def _may_succeed(model: Model) -> bool:
     """Return False if ``can_fold`` is sure to refuse the model. This only saves its compilation."""
-    model = result.model
     timing = timing_of(model)
-    has_numbers = is_saturated(model) or model.counting or result.counted is not None
+    has_numbers = is_saturated(model) or model.counting
     has_one_stall = model.parameters[SLOW_LINKS] == 1 and not timing.pauses
     has_open_links = all(links.is_open for links in model.networks.values())
     has_own_clocks = has_phases(model) or timing.random_timeouts(model.rules)

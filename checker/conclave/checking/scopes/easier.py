@@ -9,7 +9,6 @@ from contextlib import suppress
 from dataclasses import replace
 
 from conclave.base.errors import ModelFault, ModelMistake, UsageError
-from conclave.checking.scopes.any_stall import any_stall
 from conclave.checking.scopes.report import (
     CheckScope,
     Report,
@@ -19,14 +18,13 @@ from conclave.checking.scopes.report import (
     replayed,
 )
 from conclave.checking.scopes.sequence import EasierScope, is_within, shorter_stalls
-from conclave.deciding import budgets
 from conclave.deciding.asking.follow_up import as_search
 from conclave.deciding.asking.ledger import Ledger
 from conclave.deciding.asking.log import asking_all
 from conclave.deciding.asking.search import FoldedSearch
 from conclave.deciding.cutoffs import stall_cutoffs
-from conclave.deciding.decision import decide, has_run, revise_limits
-from conclave.deciding.evidence import THE_MODEL, BoundedBy, Carries, ForAnyStall, Relation, StandIn
+from conclave.deciding.decision import has_run, revise_limits
+from conclave.deciding.evidence import BoundedBy, Carries, Relation, StandIn
 from conclave.language.model import Model
 from conclave.language.timeouts.budget import EARLY_TIMEOUTS
 from conclave.language.units import with_unit
@@ -43,7 +41,6 @@ SHORTER_STALL = StandIn(Relation.UNDER_APPROXIMATION, confirms=Carries.PROBABILI
 
 def ask_scopes(scopes: Callable[[Model], list[EasierScope]], request: Request, check: CheckScope) -> Iterator[Report]:
     known = Ledger(request)
-    folded = FoldedSearch()
     too_large: list[EasierScope] = []
     delays = delays_of(request.model)
     for scope in scopes(request.model):
@@ -54,7 +51,7 @@ def ask_scopes(scopes: Callable[[Model], list[EasierScope]], request: Request, c
             title = describe_scope(scope.changes, delays)
             is_in_order = scope in shorter_stalls(request.model)  # else one that is too large must leave time
             with asking_all(title):
-                found = check(question if is_in_order else as_search(question), folded)
+                found = check(question if is_in_order else as_search(question), FoldedSearch())
             if any(verdict.lacked_resources for verdict in found.verdicts):
                 too_large.append(scope)
             if not (line := describe_answers(title, found.verdicts, delays.unit)):
@@ -63,11 +60,7 @@ def ask_scopes(scopes: Callable[[Model], list[EasierScope]], request: Request, c
             answers = [answer for verdict in found.verdicts for answer in _answers(known, scope, found, verdict)]
             names = [verdict.property for verdict in found.verdicts] if is_in_order else []
             report = Report(line, answers, _weaker_answers(scope, found), suffices_for=names)
-            if scope.stall is None:
-                yield report
-            else:
-                yield report._replace(found=found)
-                yield _for_any_stall(request, scope, found, folded)
+            yield report if scope.stall is None else report._replace(found=found)
 
 
 def _answers(known: Ledger, scope: EasierScope, found: Run, verdict: Verdict) -> list[StandInAnswer]:
@@ -92,14 +85,6 @@ def _of_stall(model: Model, scope: EasierScope, verdict: Verdict) -> StandInAnsw
     return StandInAnswer(
         replace(SHORTER_STALL, cutoffs=limits) if scope.is_enough or not limits else SHORTER_STALL, verdict
     )
-
-
-def _for_any_stall(request: Request, scope: EasierScope, found: Run, folded: FoldedSearch) -> Report:
-    evidence = [*any_stall(request, found, folded, budgets.MAX_FOLDED_ZONES)]
-    wider = decide(found, evidence)
-    proofs = [wider.verdict(piece.folded.property) for piece in evidence if isinstance(piece, ForAnyStall)]
-    answers = [StandInAnswer(THE_MODEL, proof) for proof in proofs]
-    return Report("", answers, _weaker_answers(scope, wider), found=wider, folded=folded.result)
 
 
 def _weaker_answers(scope: EasierScope, found: Run) -> list[tuple[str, WeakerAnswer]]:

@@ -12,7 +12,7 @@ from conclave.checking.scopes.report import (
     describe_answers,
     describe_random_violation,
 )
-from conclave.checking.scopes.sequence import fewer_nodes
+from conclave.checking.scopes.sequence import fewer_nodes, shorter_stalls
 from conclave.deciding import budgets
 from conclave.deciding.evidence import THE_MODEL, Tried
 from conclave.semantics.requests.request import Request
@@ -60,7 +60,8 @@ class _Rounds:
         from conclave.refuting.timed.timed_runs import TimedRuns
 
         request = self._request
-        scopes = fewer_nodes(request.model)[1:]  # a search copes with the smallest
+        # A search copes with the smallest, and with all of them if no link stalls.
+        scopes = fewer_nodes(request.model)[1:] if shorter_stalls(request.model) else []
         if not self._runs.open_claims or self._runs.is_finished:
             return
         for scope in scopes:
