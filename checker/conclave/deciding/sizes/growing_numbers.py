@@ -181,8 +181,7 @@ def _names_in(classes: Iterable[Uses]) -> set[str]:
 def _compiled(request: Request, width: int, terms: type[RecordingTerms] = RecordingTerms) -> TransitionSystem:
     """Return a copy with so many values of an ``int``, which mostly serves the later sizes of its links, too.
 
-    Whatever flows through a short link flows through a longer one, unless the model looks into it. The converse fails:
-    a step that sends more messages than a link holds ends there.
+    Whatever flows through a short link flows through a longer one, unless the model looks into it.
     """
     model = resized(request.model, {INT_SIZE: width})
     if (system := _prepared(request, model, terms)) is not None:
