@@ -10,6 +10,7 @@ from dataclasses import dataclass
 COMPILATION = "compilation"
 AUDIT = "audit"
 REDUCTIONS = "proofs of reductions"
+WAITING = "waiting for attempts"
 
 
 @dataclass

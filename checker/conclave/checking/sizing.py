@@ -20,7 +20,7 @@ from math import log2, perm
 
 from conclave.base.deadline import Cause, Deadline, GaveUp, Interrupted, OutOfTime, interruptible
 from conclave.base.errors import ModelMistake
-from conclave.base.stopwatch import AUDIT, COMPILATION, REDUCTIONS, seconds_in
+from conclave.base.stopwatch import AUDIT, COMPILATION, REDUCTIONS, WAITING, seconds_in
 from conclave.base.work import is_metered
 from conclave.checking.engine import call_engine
 from conclave.deciding import budgets
@@ -693,7 +693,7 @@ def _outgrows_constants(request: Request, trace: Trace, overflow: Overflow, grow
 
 def _search_seconds(request: Request) -> float:
     """Return the time so far, without that which ``--plan`` lists under another name."""
-    return request.deadline.elapsed - sum(map(seconds_in, (COMPILATION, REDUCTIONS, AUDIT)))
+    return request.deadline.elapsed - sum(map(seconds_in, (COMPILATION, REDUCTIONS, AUDIT, WAITING)))
 
 
 def _may_guess(request: Request) -> bool:

@@ -14,13 +14,13 @@ import json
 import shlex
 import sys
 import time
-from collections.abc import Callable, Collection, Mapping
+from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from conclave.base.deadline import Deadline, GaveUp, deferring_first_ctrl_c, time_limit
+from conclave.base.deadline import Cause, Deadline, GaveUp, deferring_first_ctrl_c, time_limit
 from conclave.base.errors import UsageError
 from conclave.base.extras import extra
 from conclave.base.outputs import FileKind
@@ -39,7 +39,7 @@ from conclave.command.write_reports import (
     write_run,
 )
 from conclave.deciding.asking.extras import with_extra, with_overtime
-from conclave.deciding.asking.log import recording
+from conclave.deciding.asking.log import PlanEntry, recording
 from conclave.deciding.asking.simplest import is_timed_run
 from conclave.explaining.expression_limits import ExpressionLimits, expression_limits, limiting_expressions
 from conclave.language.classes.marks import MEASURE, marked_names
@@ -51,6 +51,7 @@ from conclave.language.properties import Scope
 from conclave.language.timeouts.parameters import start_window
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import has_drifting_timers
+from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.request import Option, Request
 from conclave.semantics.results.election_properties import STABILITY
 from conclave.semantics.results.engine_names import AUTO, EVERY_N, EXPLORER, POR
@@ -181,22 +182,32 @@ def _add_option(command: Any, option: Option[Any]) -> None:
         )
 
 
+type _Times = tuple[Sequence[PlanEntry], Mapping[str, float], float]
+"""The searches so far, the seconds of each other activity, and the seconds in all."""
+
+
 def run(args: argparse.Namespace) -> int:
     """Check the configuration, print the tables of ``--plan`` if they are asked for, and return the exit status."""
     begun = time.perf_counter()
     results: list[Run] = []
     with recording() as entries, recording_activities() as activities, limiting_expressions() as limits:
-        status = _check_and_print(args, limits, results.append)
+
+        def times() -> _Times:
+            seconds = {name: lap.seconds for name, lap in activities.items()}
+            return entries, {"start-up": begun - args.started, **seconds}, time.perf_counter() - args.started
+
+        status = _check_and_print(args, limits, results.append, times)
     if args.plan:
         from conclave.command.show_plan import marks_table, plan_table
 
-        times = {name: lap.seconds for name, lap in activities.items()}
-        table = plan_table(entries, {"start-up": begun - args.started, **times}, time.perf_counter() - args.started)
+        table = plan_table(*times())
         print("\n" + "\n\n".join([table, *map(marks_table, results)]), file=sys.stderr if args.json else sys.stdout)
     return status
 
 
-def _check_and_print(args: argparse.Namespace, limits: ExpressionLimits, on_result: Callable[[Run], None]) -> int:
+def _check_and_print(
+    args: argparse.Namespace, limits: ExpressionLimits, on_result: Callable[[Run], None], times: Callable[[], _Times]
+) -> int:
     """Load the model, check it, complete the result, and write it out. Return the exit status."""
     from conclave.command.progress import load_kernels, progress_display
     from conclave.deciding.asking.runner import Runner
@@ -289,7 +300,9 @@ def _check_and_print(args: argparse.Namespace, limits: ExpressionLimits, on_resu
             printed = display.standing(result)
             first = _first_shown_verdict(result, printed)
             answer = partial(answer_questions, questions, first, result.verdicts) if questions else None
-            result = _print_with_advice(args, request, result, printed, answer, _keep_for_replay(result, first))
+            on_time = _on_time(request, result, times())
+            kept = _keep_for_replay(result, first)
+            result = _print_with_advice(args, request, result, printed, answer, kept, on_time)
     finally:  # write the files even if the reader of the output has left
         result = with_example(args, request, result, choice)
         write_run(args, result)
@@ -485,6 +498,16 @@ def _suggest_every_n(args: argparse.Namespace, request: Request, result: Run) ->
     return replace(result, notes=(*result.notes, hint))
 
 
+def _on_time(request: Request, result: Run, times: _Times) -> list[str]:
+    """Return what to add to an unknown if ``--seconds`` has ended the searches. Live runs use up any time."""
+    late = next((verdict for verdict in result.verdicts if verdict.cause is Cause.TIME), None)
+    if late is None or not request.deadline.is_over or Traits.of(result.model).has_live_runs:
+        return []
+    from conclave.command.time_spent import time_clauses
+
+    return time_clauses(request.model, late, *times)
+
+
 @activity("output and advice")
 def _print_with_advice(
     args: argparse.Namespace,
@@ -493,10 +516,11 @@ def _print_with_advice(
     printed: Collection[str],
     answer: Callable[[], Replies] | None,
     kept: Verdict | None,
+    on_time: Sequence[str],
 ) -> Run:
     """Return the result with its advice as notes. A reader gets the verdicts before answers and advice."""
     if not args.json:
-        _print_result(args, result, printed, None)
+        _print_result(args, result, printed, None, on_time)
         sys.stdout.flush()
 
     replies = None
@@ -534,7 +558,13 @@ def _print_with_advice(
 
 
 @deferring_first_ctrl_c()
-def _print_result(args: argparse.Namespace, result: Run, printed: Collection[str], replies: Replies | None) -> None:
+def _print_result(
+    args: argparse.Namespace,
+    result: Run,
+    printed: Collection[str],
+    replies: Replies | None,
+    on_time: Sequence[str] = (),
+) -> None:
     if args.json:
         from conclave.command.as_json import run_as_dict
 
@@ -551,7 +581,7 @@ def _print_result(args: argparse.Namespace, result: Run, printed: Collection[str
         from conclave.command.terminal import labeled
 
         title = typed_title(args.model, type(result.model), args.parameters, result.parameters)
-        show_run(result, args.all, args.diagram, printed, args.property, args.verbose, title)
+        show_run(result, args.all, args.diagram, printed, args.property, args.verbose, title, on_time)
         shown = replace(result, verdicts=tuple(shown_verdicts(result, args.property, args.verbose or args.all)))
         if result.empty_uniqueness:
             print(labeled("failed", "nothing puts uniqueness to the test"))

@@ -48,6 +48,7 @@ def show_run(
     asked: Collection[str] = (),
     verbose: bool = False,
     title: str = "",
+    on_time: Sequence[str] = (),
 ) -> None:
     """Print a result. If it is taller than the terminal, a last line repeats the outcomes.
 
@@ -57,6 +58,7 @@ def show_run(
     asked: the properties that the user has named.
     verbose: print all verdicts, deciding lines, sizes and statistics.
     title: the configuration as the user has typed it.
+    on_time: see ``verdicts_text``.
     """
     verbose = verbose or everything
     listed = shown_verdicts(result, asked, verbose)
@@ -91,7 +93,7 @@ def show_run(
         hints.append("add --all to see the run to each state that is reached")
     parts = [
         title or result.title,
-        verdicts_text(result, asked, verbose),
+        verdicts_text(result, asked, verbose, on_time),
         *(several_text(v, lambda one: violations_text([one], everything, diagram, verbose)) for v in result.verdicts),
         runs,
         *map(_failed_proof_text, result.verdicts),

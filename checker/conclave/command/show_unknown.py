@@ -41,8 +41,12 @@ _MEMORY_FACTOR = 4
 _HELP = "conclave help unknown.md"
 
 
-def unknown_text(result: Run, verdict: Verdict, above: Sequence[Verdict], verbose: bool = False) -> str:
-    """Return what follows the name of an unknown property. ``above``: the verdicts that are printed before it."""
+def unknown_text(result: Run, verdict: Verdict, above: Sequence[Verdict], verbose: bool = False, more: str = "") -> str:
+    """Return what follows the name of an unknown property.
+
+    above: the verdicts that are printed before it.
+    more: clauses that follow the reason.
+    """
     reason, answer, evidence = _statements(result, verdict, verbose)
     earlier = [one for one in above if one.outcome is Outcome.UNKNOWN]
     alike = [one.property for one in earlier if _statements(result, one, verbose)[0] == reason]
@@ -52,7 +56,7 @@ def unknown_text(result: Run, verdict: Verdict, above: Sequence[Verdict], verbos
         is_evident = len(alike) == len(earlier) and above[-1].outcome is Outcome.UNKNOWN
         cause = ", for the same reason" if is_evident else f", for the same reason as {alike[0]}"
     findings = "; ".join(filter(None, [answer, evidence]))
-    return Text(status, cause, f"\n{findings}" if findings else "")
+    return Text(status, cause, more, f"\n{findings}" if findings else "")
 
 
 def further_unknowns_text(result: Run, further: Sequence[Verdict], above: Sequence[Verdict]) -> str:

@@ -4,13 +4,13 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from conclave.base.deadline import Cause, Deadline, GaveUp, OutOfTime
-from conclave.base.stopwatch import COMPILATION, REDUCTIONS, seconds_in
+from conclave.base.stopwatch import COMPILATION, REDUCTIONS, WAITING, seconds_in
 from conclave.deciding.asking.runner import stated_memory
 from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.semantics.requests.memory_limit import memory_remedy
 from conclave.semantics.requests.request import Request
-from conclave.semantics.results.reasons import with_remedies
+from conclave.semantics.results.reasons import TimeSpent, with_remedies
 from conclave.semantics.results.verdict import STOPPED_AT_ERROR, USE_EXPLORER, Run, Stop, Verdict, VerdictBuilder
 from conclave.semantics.traces.starved_timeouts import describe_starvation
 from conclave.semantics.traces.trace import Trace
@@ -109,10 +109,10 @@ def describe_preparation(request: Request) -> str:
     if not request.deadline.is_over or not request.question.is_single or request.question.is_follow_up:
         return ""
     outgrown = {"searches with sizes that were too small": request.tactics.history.outgrown_seconds}
-    for parts in (outgrown, {name: seconds_in(name) for name in (COMPILATION, REDUCTIONS)}):
+    for parts in (outgrown, {name: seconds_in(name) for name in (COMPILATION, REDUCTIONS, WAITING)}):
         if sum(parts.values()) > max(elapsed / 2, _LEAST_BLAMED_SECONDS):
             name = max(parts, key=parts.__getitem__)
-            return f"; {min(parts[name] / elapsed, 1):.0%} of it went into {name}"
+            return TimeSpent(f"; {min(parts[name] / elapsed, 1):.0%} of it went into {name}")
     return ""
 
 

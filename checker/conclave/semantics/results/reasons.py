@@ -53,6 +53,10 @@ class HowToBound(Remedies):
     """The remedy for what keeps growing, against which more time or memory is of no use."""
 
 
+class TimeSpent(Phrase):
+    """The clause on what has taken most of the time."""
+
+
 class Preamble(Phrase):
     """What live runs have shown, before the reason why there is no proof."""
 
