@@ -125,6 +125,15 @@ class Standby(Executable):
     command = scripted("standby")
 
 
+class Counter(Executable):
+    command = scripted("counter")
+    waits = Param(False, "whether it counts only after a first beat")
+
+
+class CounterWithMajority(Counter):
+    needs_majority = True
+
+
 class Rival(Executable):
     command = scripted("rival")
     backoff = Param(0, "for how long the second of two leaders waits until it gives way; 0 for ever")

@@ -13,7 +13,7 @@ from conclave.systems.executables.runs.search import Knowledge, Search
 from conclave.systems.programs.build import model_class
 from conclave.systems.programs.live.run import LiveRun
 from tests.systems.executables.callers import Caller, StoreCaller
-from tests.systems.executables.running import Lease, Patient, Standby, Stream, Voter
+from tests.systems.executables.running import Counter, CounterWithMajority, Lease, Patient, Standby, Stream, Voter
 
 
 def simulated(cls, runs, seed=0, **arguments):
@@ -66,6 +66,20 @@ def test_the_runs_do_not_depend_on_the_cores(monkeypatch):
 def test_a_fault_lasts_until_another_node_leads():
     """No timer tells that the standby waits for 15 s."""
     assert simulated(Standby, 40, n=2, pauses=1, properties="uniqueness").violated
+
+
+@pytest.mark.parametrize(
+    ("node", "parameters"),
+    [
+        (Counter, {"n": 3, "waits": True}),
+        (Counter, {"n": 3, "slow_links": 0, "broken_links": 1}),
+        (Counter, {"n": 2, "slow_links": 0, "pauses": 1}),
+        (Counter, {"n": 2, "slow_links": 0, "crashes": 1, "restarts": 1}),
+        (CounterWithMajority, {"n": 2, "slow_links": 0, "partitions": 1}),
+    ],
+)
+def test_an_early_fault_outlasts_a_node_that_counts_30_ticks(node, parameters):
+    assert simulated(node, 50, properties="uniqueness", **parameters).violated
 
 
 @pytest.mark.parametrize("hold", [700, 900])

@@ -118,6 +118,20 @@ def standby(event):
     return {**reply, "leader": node["me"] if node["leads"] else None}
 
 
+def counter(event):
+    """Node 0 leads. Another takes over after 30 ticks without a beat, and with ``waits`` only once it has heard one."""
+    if event["event"] == "start":
+        node.update(leader=0, missed=None if node["parameters"]["waits"] else 0, n=event["n"])
+    elif event["event"] == "message":
+        node["missed"] = 0
+        return {"leader": node["leader"]}
+    elif node["me"] == 1 and node["missed"] is not None and node["leader"] != 1:
+        node["missed"] += 1
+        node["leader"] = int(node["missed"] >= 30)
+    beats = [{"to": k, "message": "beat"} for k in range(1, node["n"]) if node["me"] == 0 and event["event"] != "start"]
+    return {"leader": node["leader"], "timers": {"tick": 100}, "send": beats}
+
+
 def rival(event):
     me, backoff = node["me"], node["parameters"]["backoff"]
     reply = {"timers": {"tick": 2000 + 500 * me}}

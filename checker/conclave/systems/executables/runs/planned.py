@@ -202,6 +202,8 @@ class PlannedRun(PlainRun):
         n = self.system.n
         others = [k for k in self.system.Member if k != victim and (k >= n or victim >= n or len(self.locals) == n)]
         peer = random.choice((peers if victim == process else None) or others or [victim])
+        if fault.peer is not None:
+            peer = [k for k in self.system.Node if k != victim][fault.peer]
         if fault.victim is Victim.PEER:
             victim, peer = peer, victim
 
@@ -249,8 +251,7 @@ class PlannedRun(PlainRun):
         return [(target, source, 0) for source, target in candidates] if rule.network else candidates
 
     def _plan_end(self, fault: Fault, values: tuple[int, ...], leaders: list[int], victim: int) -> None:
-        name = "restart" + fault.rule.removeprefix("crash") if fault.rule.startswith("crash") else _ENDS.get(fault.rule)
-        rule = self.rules.by_name.get(name or "")
+        rule = self.rules.by_name.get(end_of(fault.rule) or "")
         if rule is None or fault.until is Until.NEVER:
             return
         if fault.rule == STALL:  # the node that waits
@@ -258,7 +259,7 @@ class PlannedRun(PlainRun):
 
         length = fault.length
         if fault.until in (Until.SUCCESSOR, Until.WAKING):
-            length = _FAILOVERS_FOR_SUCCESSOR * self._scale.failover
+            length = max(_FAILOVERS_FOR_SUCCESSOR * self._scale.failover, self.plan.patience)
         elif fault.until is Until.DEADLINE:
             length = (self._time_to_deadline(victim, fault.pick) - 1) * max(1000 - fault.length, 0) // 1000
         if fault.rule in (STALL, "pause"):
@@ -286,6 +287,11 @@ class PlannedRun(PlainRun):
                     self._just_ended.append(one.victim)
                 return True
         return False
+
+
+def end_of(fault: str) -> str | None:
+    """Return the name of the step that ends a fault; None if it does not last, as a loss."""
+    return "restart" + fault.removeprefix("crash") if fault.startswith("crash") else _ENDS.get(fault)
 
 
 def _role(local: TimedState) -> int:

@@ -40,6 +40,9 @@ _AFTER_ELECTION = 0.3
 _LATE = 0.3
 """The probability that a fault may wait for more than two rounds of heartbeats, and for up to ``_MOST_ROUNDS``."""
 _MOST_ROUNDS = 20
+_COUNTED_TICKS = 40
+"""A node may count so many expiries of a timer before it takes over."""
+_MOST_PEERS = 4
 
 
 class Victim(Enum):
@@ -65,7 +68,10 @@ class Until(Enum):
 
 
 class Fault(NamedTuple):
-    """``occurrence`` 0 means together with the previous fault. ``pick`` seeds the choices that are left."""
+    """``occurrence`` 0 means together with the previous fault. ``pick`` seeds the choices that are left.
+
+    peer: if given, the place among the other nodes of the one at the far end of a link.
+    """
 
     rule: str
     place: Hashable
@@ -74,6 +80,7 @@ class Fault(NamedTuple):
     until: Until
     length: int
     pick: int
+    peer: int | None = None
 
 
 class Plan(NamedTuple):
@@ -82,6 +89,7 @@ class Plan(NamedTuple):
     seeds, order: see ``PlainRun``.
     brief: if positive, the run ends so many steps after the first leader, and need not recover.
     linger: the time for which it waits for a place, and lasts at least, though it has recovered.
+    patience: the time for which a fault waits at least for a successor.
     """
 
     seeds: tuple[int, ...]
@@ -89,6 +97,7 @@ class Plan(NamedTuple):
     faults: tuple[Fault, ...] = ()
     brief: int = 0
     linger: int = 0
+    patience: int = 0
 
 
 class Scale(NamedTuple):
@@ -150,6 +159,17 @@ class Planner:
         for rule in dict.fromkeys(self._budget):
             until = Until.TIME if rule.startswith("crash") else Until.SUCCESSOR
             yield Plan(plan.seeds, plan.order, (Fault(rule, place, 1, Victim.SELF, until, 0, 0),), linger=time + 1)
+
+    def outlasting(self, plan: Plan, rule: str) -> Iterator[Plan]:
+        """Yield plans in which one fault strikes a settled leader, and lasts until a node that counts ticks takes over.
+
+        The measured failover may miss that time, since such a node need not take over after the probing crash.
+        """
+        patience = _COUNTED_TICKS * max(self._scale.waits, default=self._scale.failover)
+        sends = self._scale.election + 2 * self._n
+        for peer in range(min(self._n - 1, _MOST_PEERS)) if rule in _CUTS else [None]:
+            fault = Fault(rule, SEND, sends, Victim.LEADER, Until.SUCCESSOR, 0, 0, peer)
+            yield plan._replace(faults=(fault,), linger=patience // 4, patience=patience)
 
     def mutated(self, plan: Plan) -> Plan:
         random = self._random

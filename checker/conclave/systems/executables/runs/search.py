@@ -2,7 +2,8 @@
 
 The first runs are plain, and a few last ever longer. Brief and long plans get the same number of events. Each fault
 *sweeps* each new place of a run without faults. A run's *margin* is the time by which it has missed two leaders, or the
-limit of ``leader_within``. Half of the other plans mutate that with the least margin.
+limit of ``leader_within``. Half of the other plans mutate that with the least margin. Early on, each fault also
+*outlasts* the patience of the nodes once.
 """
 
 from __future__ import annotations
@@ -12,6 +13,7 @@ from collections.abc import Callable, Iterator, Sequence
 from copy import deepcopy
 from dataclasses import dataclass, field
 from functools import partial
+from itertools import islice
 from random import Random
 from typing import Any, NamedTuple
 
@@ -21,7 +23,7 @@ from conclave.semantics.results.outage import Outage
 from conclave.systems.actors.binding import rebind
 from conclave.systems.executables.live.states import NEVER
 from conclave.systems.executables.runs.loop import PlainRun
-from conclave.systems.executables.runs.planned import PlannedRun
+from conclave.systems.executables.runs.planned import PlannedRun, end_of
 from conclave.systems.executables.runs.plans import Places, Plan, Planner, Scale
 from conclave.systems.executables.runs.recovery import RECOVERY, time_in_vain
 from conclave.systems.programs.leaderless import LEADER_WITHIN
@@ -35,6 +37,8 @@ from conclave.systems.programs.live.swarm import possible_faults
 SLICE_EVENTS = 2500
 _SLICE_RUNS = 100
 _PLAIN_RUNS = 3
+_RUNS_BEFORE_OUTLASTING = 30
+"""These find most mistakes with shorter runs."""
 _EVENTS_PER_FAILURE = 250
 """A node that has failed needs a new process, which takes as long as so many events."""
 _PROBE_EVENTS = 30_000
@@ -176,10 +180,25 @@ class Search:
 
     def take(self, part: Slice) -> Iterator[Summary]:
         """Yield the runs of a slice, which changes its knowledge."""
+        names = set(part.names)
+        drawn = self._drawn_runs(part, names)
+        if not part.number:
+            yield from islice(drawn, _RUNS_BEFORE_OUTLASTING)
+            yield from self._outlasting_runs(part, names)
+        yield from drawn
+
+    def _outlasting_runs(self, part: Slice, names: set[str]) -> Iterator[Summary]:
+        """These add nothing to the knowledge: the places that they reach are too late for other plans."""
+        knowledge = deepcopy(part.knowledge)
+        planner = self.planner(Random(part.seed), knowledge)
+        for rule in filter(end_of, dict.fromkeys(self._budget)):
+            for plan in planner.outlasting(self.first_plan(part.seed), rule):
+                yield self._summary(self.perform(plan, knowledge, names), knowledge.scale, names)
+
+    def _drawn_runs(self, part: Slice, names: set[str]) -> Iterator[Summary]:
         knowledge = part.knowledge
         random = Random(f"{part.seed} {part.number}")
         planner = self.planner(random, knowledge)
-        names = set(part.names)
         spent = [0, 0]
         sweep: list[Plan] = []
         for count in range(_SLICE_RUNS):
@@ -204,11 +223,15 @@ class Search:
             sweep += (one for place, time in run.new_places.items() for one in planner.sweep(plan, place, time))
             spent[bool(plan.brief)] += run.work + _EVENTS_PER_FAILURE * (NO_MODEL_ERROR.name in run.violations)
             self._note_margin(run, knowledge)
-            violations = self._violations(run, knowledge.scale, names)
-            names -= violations.keys()
-            has_leader = run.first_leader is not None
-            summary = len(run.choices), run.now, has_leader, run.closest_call, self._leaderless(run), violations
-            yield Summary(plan, *summary)
+            yield self._summary(run, knowledge.scale, names)
+
+    def _summary(self, run: PlannedRun, scale: Scale, names: set[str]) -> Summary:
+        """Judge a run, and remove what it violates from the open ``names``."""
+        violations = self._violations(run, scale, names)
+        names.difference_update(violations)
+        has_leader = run.first_leader is not None
+        summary = len(run.choices), run.now, has_leader, run.closest_call, self._leaderless(run), violations
+        return Summary(run.plan, *summary)
 
     def perform(self, plan: Plan, knowledge: Knowledge, names: set[str], max_steps: int = NEVER) -> PlannedRun:
         properties = [prop for prop in self._properties if prop.name in names]
