@@ -202,8 +202,8 @@ def test_the_core_stays_small() -> None:
 
 PARTS = {
     "deciding": (
-        "budgets evidence decision claims time_method questions offsets suspend_lengths cutoffs knowledge asking "
-        "timing sizes lifted violations"
+        "budgets evidence decision claims time_method tie_tick questions offsets suspend_lengths cutoffs knowledge "
+        "asking timing sizes lifted violations"
     ),
     "checking": (
         "engine tick_features race_limit settled_start sizing verdicts dispatch quantitative beyond further scopes "

@@ -35,6 +35,7 @@ from conclave.deciding.asking.search import FoldedSearch
 from conclave.deciding.asking.unknown import with_true_ending
 from conclave.deciding.decision import decide
 from conclave.deciding.evidence import only_runs
+from conclave.deciding.tie_tick import with_tick_for_ties
 from conclave.deciding.time_method import Drift, Fallback, method_of_timed_runs, time_method
 from conclave.language.classes.bytecode import is_user_class
 from conclave.language.diagnostics.warnings import sorted_warnings, warnings_of
@@ -67,7 +68,7 @@ def run_engine(request: Request, name: str = EXPLORER) -> Run:
         from conclave.checking.race_limit import with_zones_for_races
 
         request = with_zones_for_races(request, name)
-    request = _allow_reductions(request, name)
+    request = with_tick_for_ties(_allow_reductions(request, name), name)
     if request.options.get("checkpoint"):
         from conclave.checking.zone_checkpoint import check_with_checkpoint
 

@@ -56,6 +56,8 @@ def _variant(entry: PlanEntry, first: PlanEntry) -> str:
     parts += (f"a bound of {slot} at {bound}" for slot, bound in variant.chosen_bounds)
     if variant.gap_limit and not variant.chosen_bounds:
         parts.append(f"gaps up to {variant.gap_limit}")
+    if variant.tick_parts > 1 and entry is first:
+        parts.append(f"ticks {variant.tick_parts} times as fine")
     if variant.lifted_room:
         parts.append(f"lifted bounds of size {variant.lifted_room}")
     return ", ".join(parts)

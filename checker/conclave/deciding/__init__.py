@@ -4,7 +4,8 @@ Start with ``decision.py``, which says what ✓ and ◐ need. It turns an answer
 Which questions a check asks, and in which order, is up to ``checking/``.
 
 * The question. ``questions.py`` says which timing the parameters of a model stand for, and ``time_method.py`` how that
-  time is searched. ``asking/`` puts a question to an engine, in time and within the memory.
+  time is searched. ``tie_tick.py`` makes a tick fine enough for ties. ``asking/`` puts a question to an engine, in
+  time and within the memory.
 * The variants of a model. ``sizes/`` makes its queues and numbers finite, and ``lifted/`` removes its bounds.
   Any search may be of such a *stand-in*. ``claims.py`` says what a verdict about it claims, and ``decision.py`` which
   of these claims carry over.

@@ -98,6 +98,8 @@ class Variant:
     # The representation of states.
     absolute_limit: int = 0
     """If positive, counters are not normalized, and keep their absolute values up to this one."""
+    tick_parts: int = 1
+    """The number of ticks into which the default tick is divided."""
     is_control: bool = False
     """Whether times are kept in zones, outside the state; see ``semantics/compiler/control_steps.py``."""
     folds_links: bool = False

@@ -275,7 +275,9 @@ def _empty_clock(
     if reads_state and (is_lifted(model) or is_saturated(model)):
         # Such a copy has wider types, but its runs must be those of the original.
         own = variant_of(model)
-        variant = Variant(extra_stall=extra_stall, absolute_limit=own.absolute_limit, clocks=own.clocks)
+        variant = Variant(
+            extra_stall=extra_stall, absolute_limit=own.absolute_limit, clocks=own.clocks, tick_parts=own.tick_parts
+        )
         original = timing_of(copy_model(model, variant=variant, keeps_sizes=False))
         return Clock(
             original.resolution,

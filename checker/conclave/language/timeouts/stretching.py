@@ -44,7 +44,7 @@ def drifting_resolution(model: Any, exact_tick: Time, unit: Fraction, longest_ti
         longest = as_fraction(max(longest_time, exact_tick))
         while 10 * longest <= _WIDENED_TICKS * tick:
             tick /= 10
-    return exact(tick)
+    return exact(tick if is_given else tick / variant_of(model).tick_parts)
 
 
 def stretch_of(model: Any, clock: str, is_node: bool, resolution: Time) -> Stretch:
