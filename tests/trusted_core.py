@@ -85,7 +85,9 @@ DOORS = {
     "refuting/growth/sampling.py": Door(
         "with_sampled_sizes with_room_for_nodes backlog_of_stalls keeps_growing", _SIZES
     ),
-    "refuting/growth/pumping.py": Door("find_pump fullest_slot PumpingResult Climb SHORT_CLIMB MAX_VALUE", _SIZES),
+    "refuting/growth/pumping.py": Door(
+        "find_pump fullest_slot PumpingResult Climb LARGE_INT SHORT_CLIMB MAX_VALUE", _SIZES
+    ),
     "refuting/growth/timed_growth.py": Door("find_timed_growth", _SIZES),
     "diagnosing/hints/growth_text.py": Door("describe_growth describe_largest with_advice", _WORDS),
     "diagnosing/hints/lints.py": Door("lint_model reading_notes", _WORDS),

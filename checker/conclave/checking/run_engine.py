@@ -130,7 +130,7 @@ def _check_in_steps(request: Request, name: str, runner: Runner) -> Run:
 
     # Sample.
     first_runs = take_first_runs(request, name)
-    request = request.with_tactics(sampled_sizes=first_runs.sizes)
+    request = request.with_tactics(sampled_sizes=first_runs.sizes, outgrown_int=first_runs.outgrown_int)
 
     # Prepare.
     request = request.with_resources(memory=runner.search_memory)

@@ -61,7 +61,15 @@ from conclave.language.model import Model
 from conclave.language.network import Order, fifo_networks
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.timeouts.timing import timing_of
-from conclave.refuting.growth.pumping import MAX_VALUE, SHORT_CLIMB, Climb, PumpingResult, find_pump, fullest_slot
+from conclave.refuting.growth.pumping import (
+    LARGE_INT,
+    MAX_VALUE,
+    SHORT_CLIMB,
+    Climb,
+    PumpingResult,
+    find_pump,
+    fullest_slot,
+)
 from conclave.refuting.growth.sampling import backlog_of_stalls, keeps_growing, with_room_for_nodes, with_sampled_sizes
 from conclave.semantics.compiler.tabulation import WITHOUT_DIVISION
 from conclave.semantics.interpreter.rebinder import Rebinder
@@ -84,8 +92,6 @@ further slot multiplies the states that it finds until a link that grows forever
 """
 _ROOM_FOR_ELECTIONS = 20
 """The elections that a stall causes add to its backlog. In eight models, links needed two to three times as much."""
-_LARGE_INT = 64
-"""If some ``int`` needs more, a growing one would overflow too late to be noticed."""
 _LONG_RISE = 12
 """A count of nodes, votes or hops rises less often in a model that can be searched."""
 _FIRST_TIMESTAMPS = 2
@@ -177,7 +183,7 @@ def enlarge_after_overflow(request: Request, trace: Trace) -> Model:
         raise GaveUp(f"{size.name.lstrip('-')} needs more room than Conclave gives by itself")
     if not size.keyword:
         growth = find_pump(trace, overflow)
-        rising = growth.pump or (growth.climb if overflow.needed > _LARGE_INT else None)
+        rising = growth.pump or (growth.climb if overflow.needed > LARGE_INT else None)
         slot = None if rising is None else rising.slot
         if slot is None and size.name == INT_SIZE and _seems_to_grow(request, trace, overflow):
             slot = fullest_slot(trace, size)
@@ -238,8 +244,8 @@ class _SizeSearch:
         if self._ends_growth and not is_follow_up and is_saturated(inherited := with_inherited_gaps(model)):
             model = with_inherited_sizes(self._request, inherited)
         is_untried = self._ends_growth and not is_follow_up and variant_of(model).gap_limit is None
-        if is_untried and _sizes_by_name(model).get(INT_SIZE, 0) > _LARGE_INT:
-            model = with_gap_limit(model, first_gap(model))
+        if is_untried:
+            model = _with_first_gaps(self._request, model)
         if self._ends_growth and is_saturated(model):
             if (saturated := self._search_saturated(model)) is not None:
                 return saturated
@@ -659,16 +665,40 @@ def _has_room_of(other: Model, model: Model) -> bool:
     return all(value <= sizes.get(name, value) for name, value in _sizes_by_name(other).items())
 
 
+def _with_first_gaps(request: Request, model: Model) -> Model:
+    """Return a saturated copy if an ``int`` is large, or a first run has driven one past its size and its constants."""
+    needed = request.tactics.outgrown_int
+    if LARGE_INT < needed <= MAX_VALUE:
+        with suppress(SizesTooLarge):
+            model = resized(model, {INT_SIZE: _round_up(model, Size(INT_SIZE), needed)})
+    is_large = _sizes_by_name(model).get(INT_SIZE, 0) > LARGE_INT
+    if is_large or (needed and _passes_constants(request, model, needed)):
+        return with_gap_limit(model, first_gap(model))
+    return model
+
+
 def _seems_to_grow(request: Request, trace: Trace, overflow: Overflow) -> bool:
     """A term may grow only by ties, which random runs lack. A wrong guess changes only the number of states."""
-    is_round = trace.steps[-1].rule.expiry is not None and overflow.needed == _sizes_by_name(trace.model)[INT_SIZE] + 1
-    if not ((is_round and request.question.is_single) or overflow.needed > _LARGE_INT or keeps_growing(trace)):
-        return False
+    is_round = request.question.is_single and _ends_with_round(trace, overflow)
+    may_grow = is_round or overflow.needed > LARGE_INT or keeps_growing(trace)
+    return may_grow and _passes_constants(request, trace.model, overflow.needed)
+
+
+def _ends_with_round(trace: Trace, overflow: Overflow) -> bool:
+    """Return whether a number has risen by 1 in a timeout, or to more than the nodes of a timed model."""
+    model = trace.model
+    size = _sizes_by_name(model)[INT_SIZE]
+    nodes = model.parameters.get("n")
+    is_past_nodes = type(nodes) is int and size > nodes and timing_of(model).has_durations
+    return overflow.needed == size + 1 and (is_past_nodes or trace.steps[-1].rule.expiry is not None)
+
+
+def _passes_constants(request: Request, model: Model, needed: int) -> bool:
+    """Return whether a number that needs this size has passed the constants of a class. If not, it may end at one."""
     from conclave.deciding.sizes.growing_numbers import growing_numbers
 
-    # A number that has not passed its constants yet may end at one.
-    numbers = growing_numbers(request.about(with_gap_limit(trace.model, 1)))
-    return numbers is not None and any(one.anchor + one.increase < overflow.needed - 1 for one in numbers.classes)
+    numbers = growing_numbers(request.about(with_gap_limit(model, 1)))
+    return numbers is not None and any(one.anchor + one.increase < needed - 1 for one in numbers.classes)
 
 
 def _outgrows_constants(request: Request, trace: Trace, overflow: Overflow, growth: PumpingResult) -> bool:

@@ -144,6 +144,8 @@ WORK_AFTER_HULLS = 2.0
 
 FIRST_RUN_STEPS = 1_000
 """For each of the first runs of a check. All of them take a tenth of a second, and mostly close a loop."""
+CLIMB_STEPS_PER_NODE = 130
+"""For a run that drives numbers up, anew after each record. That suffices for a round of an election."""
 LEADERLESS_RUN_STEPS = 12_000
 """For such a run while no node has been leader: about a second, or a loop of 300 steps among five nodes."""
 SAMPLED_RUNS = 2_000

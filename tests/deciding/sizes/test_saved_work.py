@@ -150,8 +150,9 @@ def test_a_longer_link_is_analyzed_anew():
 
 
 @pytest.mark.middle
-def test_a_round_that_grows_by_ties_is_saturated_at_its_first_overflow():
-    """The loop of ties raises the round only every other time, so it is no pump."""
+def test_a_round_that_grows_by_ties_is_saturated_at_its_first_overflow(monkeypatch):
+    """The loop of ties raises the round only every other time, so it is no pump. Here the first runs miss it."""
+    monkeypatch.setattr("conclave.refuting.growth.climbing.outgrown_int", lambda *arguments: 0)
     ring = find_model(str(Path(__file__).parents[3] / "benchmarks/drafts/itai_retry.py"))
     with recording() as entries:
         result = check(ring, n=3, slow_links=0, properties=["uniqueness"], threads=1)

@@ -7,5 +7,5 @@ work, so they are the same on every machine. They can refute a property, but pro
 There are four: two without a fault, one with a fault after the election, and one that begins with random steps. Each
 goes on in rounds, in which every fair step has a turn and every message arrives at once, until its state repeats.
 They also give the first sizes of links, numbers and ``while`` loops. If the search finds its own counterexample, that
-one is shown.
+one is shown. A timed model with an ``int`` also gets the runs of ``refuting/growth/climbing.py``.
 """

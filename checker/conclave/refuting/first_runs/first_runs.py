@@ -15,9 +15,11 @@ from conclave.deciding.evidence import Carries, Evidence, RelatedAnswer, Simpler
 from conclave.deciding.time_method import Drift, method_of_timed_runs
 from conclave.language.classes.bytecode import is_user_class
 from conclave.language.data.lifted_bounds import is_lifted, is_widened
-from conclave.language.data.sizes import INT_SIZE, open_sizes
+from conclave.language.data.sizes import INT_SIZE, Size, open_sizes
 from conclave.language.data.variant import variant_of
 from conclave.language.election import has_leaders
+from conclave.language.model import Model
+from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
@@ -36,11 +38,13 @@ class FirstRuns:
     """What the first runs of a check have shown. The default stands for none.
 
     sizes: by name, how much of each open size they have used.
+    outgrown_int: the size that ``int`` needs in a run, if the first search would lack it; or else 0.
     leaderless: the steps of each run, if none has had a leader.
     """
 
     violations: list[Verdict] = field(default_factory=list)
     sizes: Mapping[str, int] | None = None
+    outgrown_int: int = 0
     leaderless: tuple[int, ...] = ()
 
     def evidence(self, result: Run) -> Iterator[Evidence]:
@@ -61,28 +65,51 @@ class FirstRuns:
 def take_first_runs(request: Request, engine: str) -> FirstRuns:
     """Take the runs if the check may be slow, and report each violation at once."""
     found = FirstRuns()
-    if _are_worthwhile(request, engine):
+    if _are_possible(request, engine):
         # The search reports an invalid model, and the end of the time.
         with suppress(ModelMistake, ModelFault, OutOfTime), asking(_NAME), interruptible(request.deadline), unmetered():
-            _take(request, found)
+            if _are_worthwhile(request):
+                _take(request, found)
+            if engine != SIMULATE and _may_outgrow_int(request):
+                _climb(request, found)
     return found
 
 
-def _are_worthwhile(request: Request, engine: str) -> bool:
+def _are_possible(request: Request, engine: str) -> bool:
     model = request.model
     is_plain_search = engine in (AUTO, EXPLORER, SIMULATE) and not request.options and request.policy.races is None
     if not is_plain_search or request.question.is_follow_up or not Traits.of(model).has_editable_rules:
         return False
-    if request.policy.is_settled and all(size.name != INT_SIZE for size in open_sizes(model)):
-        return False
     if is_lifted(model) or is_widened(model) or variant_of(model).clocks is not None:  # a copy within a check
         return False
+    return _nodes(model) <= _MAX_NODES and method_of_timed_runs(request).drift is Drift.AS_MODELED
 
+
+def _are_worthwhile(request: Request) -> bool:
+    model = request.model
+    if request.policy.is_settled and not _has_int(model):
+        return False
+    return method_of_timed_runs(request).is_by_zones or (_nodes(model) > _FEW_NODES and is_user_class(type(model)))
+
+
+def _may_outgrow_int(request: Request) -> bool:
+    """Without durations, a search overflows in its first steps, and so loses little."""
+    return _has_int(request.model) and timing_of(request.model).has_durations and not request.policy.is_settled
+
+
+def _nodes(model: Model) -> int:
     nodes = model.parameters.get("n")
-    nodes = nodes if type(nodes) is int else 0
-    method = method_of_timed_runs(request)
-    may_be_slow = method.is_by_zones or (nodes > _FEW_NODES and is_user_class(type(model)))
-    return may_be_slow and nodes <= _MAX_NODES and method.drift is Drift.AS_MODELED
+    return nodes if type(nodes) is int else 0
+
+
+def _has_int(model: Model) -> bool:
+    return Size(INT_SIZE) in open_sizes(model)
+
+
+def _climb(request: Request, found: FirstRuns) -> None:
+    from conclave.refuting.growth.climbing import outgrown_int
+
+    found.outgrown_int = outgrown_int(request.model, _nodes(request.model), found.sizes or {})
 
 
 def _take(request: Request, found: FirstRuns) -> None:

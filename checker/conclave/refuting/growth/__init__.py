@@ -4,4 +4,5 @@ A wrong guess costs time or gives *unknown*: the search itself notices an overfl
 
 Start with ``sampling.py``, whose short runs save some rounds of sizing. ``pumping.py`` finds a loop that enlarges a
 queue or a number, and ``timed_growth.py`` the numbers that grow without a short loop, since timers are out of phase.
+``climbing.py`` drives the numbers up before the first search, so that a term gets its gaps at once.
 """

@@ -42,6 +42,8 @@ from conclave.semantics.traces.trace import Trace
 
 MAX_VALUE = 1 << 24
 """The largest size of a number."""
+LARGE_INT = 64
+"""If some ``int`` needs more, a growing one would overflow too late to be noticed."""
 SHORT_CLIMB = 1 << 10
 """A number that ends by then gets no bound. The widest limits that a check tries by itself get as far."""
 

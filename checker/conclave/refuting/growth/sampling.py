@@ -62,7 +62,7 @@ def with_room_for_nodes(model: Model, sampled: Mapping[str, int] | None = None) 
     ``sampled``: what the first runs of the check have used. They measure no list, so brief runs do that.
     """
     if sampled is not None:
-        model = _with_sampled_ints(model, sampled)
+        model = with_sampled_ints(model, sampled)
     nodes = model.parameters.get("n")
     if type(nodes) is not int or nodes <= INITIAL_SIZE or has_many_cells(model):
         return model
@@ -78,7 +78,7 @@ def with_room_for_nodes(model: Model, sampled: Mapping[str, int] | None = None) 
     return model
 
 
-def _with_sampled_ints(model: Model, sampled: Mapping[str, int]) -> Model:
+def with_sampled_ints(model: Model, sampled: Mapping[str, int]) -> Model:
     """Each end of ``int`` that has to move gets headroom, since a few runs rarely meet the extremes."""
     sizes = {}
     for size, value in open_sizes(model).items():

@@ -149,6 +149,8 @@ class Tactics:
     """The numbers that the explorer saturates. They belong to this very model and these properties."""
     sampled_sizes: Mapping[str, int] | None = field(default=None, compare=False)
     """By name, how much of each open size the first runs of the check have used, if it has taken any."""
+    outgrown_int: int = 0
+    """If positive, a first run has shown that ``int`` needs this size, and that the first search would lack it."""
     known_depth: int | None = None
     """The depth of the state space, if an exhaustive search has determined it."""
     has_passed_plain_run: bool = False
@@ -165,6 +167,7 @@ class TacticsFields(TypedDict, total=False):
     ends_growth: bool
     gaps: Gaps | None
     sampled_sizes: Mapping[str, int] | None
+    outgrown_int: int
     known_depth: int | None
     has_passed_plain_run: bool
 
