@@ -83,7 +83,7 @@ DOORS = {
     "refuting/saved/saved_run.py": Door("save has_counterexample SavedRun SavedStep TIME", _REPLAY),
     "refuting/clocks/real_runs.py": Door("is_due_to_rounding", "It drops a run. Only widened durations prove."),
     "refuting/growth/sampling.py": Door(
-        "with_sampled_sizes with_room_for_nodes backlog_of_stalls keeps_growing", _SIZES
+        "with_sampled_sizes with_room_for_nodes backlog_of_stalls ends_with_round keeps_growing", _SIZES
     ),
     "refuting/growth/pumping.py": Door(
         "find_pump fullest_slot PumpingResult Climb LARGE_INT SHORT_CLIMB MAX_VALUE", _SIZES

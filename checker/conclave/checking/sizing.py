@@ -70,7 +70,13 @@ from conclave.refuting.growth.pumping import (
     find_pump,
     fullest_slot,
 )
-from conclave.refuting.growth.sampling import backlog_of_stalls, keeps_growing, with_room_for_nodes, with_sampled_sizes
+from conclave.refuting.growth.sampling import (
+    backlog_of_stalls,
+    ends_with_round,
+    keeps_growing,
+    with_room_for_nodes,
+    with_sampled_sizes,
+)
 from conclave.semantics.compiler.tabulation import WITHOUT_DIVISION
 from conclave.semantics.interpreter.rebinder import Rebinder
 from conclave.semantics.interpreter.subject import Traits
@@ -679,18 +685,9 @@ def _with_first_gaps(request: Request, model: Model) -> Model:
 
 def _seems_to_grow(request: Request, trace: Trace, overflow: Overflow) -> bool:
     """A term may grow only by ties, which random runs lack. A wrong guess changes only the number of states."""
-    is_round = request.question.is_single and _ends_with_round(trace, overflow)
+    is_round = request.question.is_single and ends_with_round(trace, overflow)
     may_grow = is_round or overflow.needed > LARGE_INT or keeps_growing(trace)
     return may_grow and _passes_constants(request, trace.model, overflow.needed)
-
-
-def _ends_with_round(trace: Trace, overflow: Overflow) -> bool:
-    """Return whether a number has risen by 1 in a timeout, or to more than the nodes of a timed model."""
-    model = trace.model
-    size = _sizes_by_name(model)[INT_SIZE]
-    nodes = model.parameters.get("n")
-    is_past_nodes = type(nodes) is int and size > nodes and timing_of(model).has_durations
-    return overflow.needed == size + 1 and (is_past_nodes or trace.steps[-1].rule.expiry is not None)
 
 
 def _passes_constants(request: Request, model: Model, needed: int) -> bool:

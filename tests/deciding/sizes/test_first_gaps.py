@@ -122,3 +122,21 @@ def test_a_number_that_a_handler_raises_past_the_nodes_gets_gaps_at_its_first_ov
     monkeypatch.setattr("conclave.checking.sizing.keeps_growing", lambda trace: False)
     monkeypatch.setattr("conclave.checking.sizing.find_pump", lambda *arguments: pytest.fail("it is not needed"))
     assert gaps_of_searches(single, Echoes(n=2, slow_links=0)) == [False, True]
+
+
+class Bursts(Echoes):
+    """It counts five messages, which are all sent at once."""
+
+    is_done = Map(Node, bool)
+
+    @timeout(after=100)
+    def heartbeat(self):
+        when(not self.is_done[0])
+        self.is_done[0] = True
+        for _ in range(5):
+            self.net.send(0, 1, True)
+
+
+def test_a_number_that_a_burst_raises_gets_no_gaps_at_its_overflow(monkeypatch):
+    monkeypatch.setattr(climbing, "outgrown_int", lambda *arguments: 0)
+    assert not any(gaps_of_searches(single, Bursts(n=2, slow_links=0)))

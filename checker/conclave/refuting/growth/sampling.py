@@ -7,7 +7,7 @@ from collections import defaultdict
 from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from functools import partial
-from itertools import islice
+from itertools import islice, takewhile
 from random import Random
 
 from conclave.base.deadline import check_deadlines
@@ -15,8 +15,10 @@ from conclave.base.errors import ModelFault, ModelMistake
 from conclave.language.classes.bytecode import is_user_class
 from conclave.language.data.sizes import (
     INITIAL_SIZE,
+    INT_SIZE,
     INTERPRETER_CAPACITY,
     Overflow,
+    Size,
     SizesTooLarge,
     open_sizes,
     resized,
@@ -165,6 +167,27 @@ def _first_overflow(model: Model, runs: int, length: int) -> Overflow | None:
             if outcome is not None and isinstance(outcome.fault, Overflow):
                 return outcome.fault
     return None
+
+
+def ends_with_round(overflowed: Trace, overflow: Overflow) -> bool:
+    """Guess whether the ``int`` that overflows at the end of a run counts rounds, from the step that raises it by 1.
+
+    That is a timeout, or it counts more than the nodes, without a stall and long after any other fault.
+    """
+    model = overflowed.model
+    size = open_sizes(model)[Size(INT_SIZE)]
+    if overflow.needed != size + 1:
+        return False
+    if overflowed.steps[-1].rule.expiry is not None:
+        return True
+
+    timing = timing_of(model)
+    nodes = model.parameters.get("n")
+    if type(nodes) is not int or size <= nodes or any(timing.stalled_by(entry.rule) for entry in overflowed):
+        return False
+    calm = takewhile(lambda entry: entry.rule.kind is not RuleKind.FAULT, reversed(overflowed.steps))
+    ticks = sum(ticks_of(entry.step) for entry in calm if entry.rule.timing is Pace.TICK)
+    return timing.has_durations and ticks > timing.longest_stall
 
 
 def keeps_growing(overflowed: Trace) -> bool:
