@@ -35,12 +35,12 @@ from conclave.deciding.asking.search import FoldedSearch
 from conclave.deciding.asking.unknown import with_true_ending
 from conclave.deciding.decision import decide
 from conclave.deciding.evidence import only_runs
-from conclave.deciding.tie_tick import with_tick_for_ties
 from conclave.deciding.time_method import Drift, Fallback, method_of_timed_runs, time_method
 from conclave.language.classes.bytecode import is_user_class
 from conclave.language.diagnostics.warnings import sorted_warnings, warnings_of
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.timeouts.parameters import SLOW_LINKS
+from conclave.language.timeouts.timing import timing_of
 from conclave.refuting.first_runs.first_runs import take_first_runs
 from conclave.semantics.compiler.prepared import storing
 from conclave.semantics.interpreter.subject import Traits
@@ -68,7 +68,11 @@ def run_engine(request: Request, name: str = EXPLORER) -> Run:
         from conclave.checking.race_limit import with_zones_for_races
 
         request = with_zones_for_races(request, name)
-    request = with_tick_for_ties(_allow_reductions(request, name), name)
+    request = _allow_reductions(request, name)
+    if timing_of(request.model).has_durations:
+        from conclave.deciding.tie_tick import with_tick_for_ties
+
+        request = with_tick_for_ties(request, name)
     if request.options.get("checkpoint"):
         from conclave.checking.zone_checkpoint import check_with_checkpoint
 

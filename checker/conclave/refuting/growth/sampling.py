@@ -1,6 +1,9 @@
 """Enlarges the open sizes that random runs exceed, such as an ``int`` that has to hold the number of a node.
 
 It only saves searches: the engine still has to show that the sizes suffice.
+
+``with_room_for_nodes`` and ``backlog_of_stalls`` give the sizes of a first search, from a few short runs of the
+interpreter. After an overflow of ``int``, ``ends_with_round`` and ``keeps_growing`` guess whether it grows forever.
 """
 
 from collections import defaultdict
