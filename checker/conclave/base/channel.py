@@ -1,7 +1,5 @@
 """Pickled messages between two processes."""
 
-from __future__ import annotations
-
 import pickle
 import socket
 import threading

@@ -9,8 +9,6 @@ A second Ctrl-C raises at once, if that is safe. ``time_limit`` interrupts work 
 interrupt into a partial result, which a command prints. For a caller in Python, ``reraising_ctrl_c`` raises it again.
 """
 
-from __future__ import annotations
-
 import os
 import signal
 import sys

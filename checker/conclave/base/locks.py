@@ -1,7 +1,5 @@
 """Serializes work across threads."""
 
-from __future__ import annotations
-
 import os
 import threading
 from collections.abc import Callable

@@ -4,8 +4,6 @@ An ``OpenTime`` takes the place of a parameter in a model. Each operation on it 
 the whole box, or raises ``NeedsValue``. So whatever the model computes from it holds for every setting.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from fractions import Fraction

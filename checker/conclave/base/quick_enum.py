@@ -1,7 +1,5 @@
 """Enumerations for inner loops: looking up a member of an ``Enum`` in a dict is four times slower."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:

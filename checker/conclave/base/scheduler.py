@@ -6,8 +6,6 @@ that, which lengthens its turn. So no contender starves, and one that needs t se
 had a fixed multiple of t.
 """
 
-from __future__ import annotations
-
 import logging
 import math
 import time

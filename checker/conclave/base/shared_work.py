@@ -4,8 +4,6 @@ A helper only saves time. If it fails, or its task raises, the caller takes that
 exceptions come in the order of the tasks, as on one core.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Generator, Iterator, Sequence
 from contextlib import ExitStack, contextmanager

@@ -4,8 +4,6 @@ A task may hold locks of LLVM, of a solver or of Python, which nobody would rele
 are started here, and a fork waits until none is left.
 """
 
-from __future__ import annotations
-
 import errno
 import os
 import threading

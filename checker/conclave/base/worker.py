@@ -9,8 +9,6 @@ A ``FreshWorker`` starts a new interpreter instead. Only one that holds a lock m
 command. The Python API leaves nothing behind: see ``contained``.
 """
 
-from __future__ import annotations
-
 import atexit
 import fcntl
 import gc

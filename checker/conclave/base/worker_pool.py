@@ -1,7 +1,5 @@
 """Workers that share a list of tasks."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Callable, Sequence
 from contextlib import suppress

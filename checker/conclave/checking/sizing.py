@@ -10,8 +10,6 @@ search guesses 8 messages, say. If a step sends a ninth, it fails with an ``Over
 not violated stays *unknown*. Start with ``_SizeSearch.check``.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Callable, Mapping
 from contextlib import suppress

@@ -15,8 +15,6 @@ Most searches are of a *stand-in*, which has more runs than the model, fewer, or
 carries over from each.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import replace
 from functools import reduce

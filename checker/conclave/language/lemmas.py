@@ -4,8 +4,6 @@ The decorators only mark a method, and the engine asks here which marks apply to
 never run in Python: the translation for every n recognizes their calls.
 """
 
-from __future__ import annotations
-
 import difflib
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence, Set
 from typing import Any, NamedTuple, overload

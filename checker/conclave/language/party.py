@@ -1,7 +1,5 @@
 """``Party``: external processes that are not nodes, such as a lock service, a database or clients."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, Self, overload

@@ -5,8 +5,6 @@ A state property is a Boolean function of the model. A decorator selects the rea
 model that returns a formula. ``always`` is an operator in ``conclave.language.formulas.formula``, not a decorator.
 """
 
-from __future__ import annotations
-
 import inspect
 import sys
 from collections.abc import Callable, Iterator, Mapping, Sequence

@@ -6,8 +6,6 @@ ordinary functions that the method calls anywhere in its body: a false ``when`` 
 ``within`` cuts it off at the horizon.
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable
 from contextvars import ContextVar

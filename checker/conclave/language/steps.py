@@ -1,7 +1,5 @@
 """A step is a rule with arguments. An initial state and a sequence of steps identify a run."""
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Container
 from dataclasses import dataclass

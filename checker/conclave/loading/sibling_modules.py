@@ -8,8 +8,6 @@ Siblings are compiled from their source. Python's bytecode cache can miss a quic
 run other code than the compiler reads.
 """
 
-from __future__ import annotations
-
 import linecache
 import os
 import re

@@ -1,7 +1,5 @@
 """Decides which verdicts of an engine are tested beyond the horizon."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 from functools import partial
 from typing import TYPE_CHECKING

@@ -9,8 +9,6 @@ it are unknown.
 ``almost_sure_notes`` tells the reader of a lasso with random choices what still holds with probability 1.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from decimal import ROUND_FLOOR

@@ -4,8 +4,6 @@ Its defaults claim nothing, and ``answer.py`` fills in each field once that is c
 is read from the printed clauses and bugs, so the two always agree.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import NoReturn

@@ -4,8 +4,6 @@ The sentences name only values that were checked. They never speak of an interva
 monotonically: a lease that is rounded, or a period that divides another, may be unsafe between two safe samples.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 

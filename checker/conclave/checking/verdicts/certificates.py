@@ -1,7 +1,5 @@
 """Writes certificates to files, together with the name and parameters that identify the model."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import replace
 from pathlib import Path

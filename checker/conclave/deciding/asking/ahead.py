@@ -7,8 +7,6 @@ A fork imports and copies for itself, so a job pays only if this process has as 
 without bounds is searched in its turn. Threads would not help, since most of the work is Python.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Hashable, Iterator
 from contextlib import suppress
 from dataclasses import replace

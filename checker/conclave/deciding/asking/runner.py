@@ -10,8 +10,6 @@
 The runner has no thread. It acts whenever the check polls a deadline.
 """
 
-from __future__ import annotations
-
 import gc
 import os
 import time

@@ -4,8 +4,6 @@ A model holds one state at a time, as a dict of plain values. Reading ``self.nam
 back into that dict. ``load`` and ``dump`` convert between the dict and the tuples that searches store.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterator, Sequence
 from contextlib import contextmanager
 from itertools import islice

@@ -4,8 +4,6 @@ A static type checker gives ``self.status`` the type of its declaration. The dec
 operations of their values, for type checkers only.
 """
 
-from __future__ import annotations
-
 import inspect
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from contextvars import ContextVar

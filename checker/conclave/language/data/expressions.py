@@ -1,7 +1,5 @@
 """Deferred arithmetic on parameters in the body of a model class, as in ``Range(n + 1)``."""
 
-from __future__ import annotations
-
 import operator
 import re
 from collections.abc import Callable, Mapping

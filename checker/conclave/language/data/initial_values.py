@@ -6,8 +6,6 @@ being enumerated, since they may be too many for anything but a solver. The init
 combinations of these values that satisfy its ``@initial`` conditions; see ``language/classes/model_state.py``.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass

@@ -5,8 +5,6 @@ return the value that the view was created with, so a local name keeps the value
 compiled model. A *live* view instead reads the current contents of its slot; see ``make_live``.
 """
 
-from __future__ import annotations
-
 import copy
 import operator
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence

@@ -1,7 +1,5 @@
 """The crash and restart rules of external processes, and the variables that they need."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from dataclasses import replace
 from functools import cache

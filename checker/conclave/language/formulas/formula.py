@@ -5,8 +5,6 @@ LTL operators (``eventually``, ``always``, ``until``, ...) quantify over all fai
 A predicate or its name is accepted wherever a formula is expected.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
 from types import FunctionType

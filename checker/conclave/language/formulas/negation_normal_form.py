@@ -4,8 +4,6 @@ Only atoms are negated. Conjunctions and disjunctions hold sets, so order and re
 constructors apply standard LTL simplifications.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 

@@ -6,8 +6,6 @@ A timer counts up, and may expire at any count within its range. Drawing a durat
 give the same runs, but with a state for each draw, and with many initial states.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from fractions import Fraction

@@ -3,8 +3,6 @@
 Logging builds no expressions, so it does not change the compiled system.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from contextvars import ContextVar

@@ -6,8 +6,6 @@ place and rebinds anything else. Updates such as ``+=`` are recorded as commutin
 accumulate (``set_order.py``).
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable
 from functools import partial

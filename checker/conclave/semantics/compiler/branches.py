@@ -6,8 +6,6 @@ Branches that are always taken together share a bit. ``native/probes.py`` compil
 the audit gets a reachable state for each branch that is taken.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """Divides the variables of a model into *cells*: one for each leaf of a type, such as a number or a queue."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from itertools import product
 from typing import Any

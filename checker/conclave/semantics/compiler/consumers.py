@@ -8,8 +8,6 @@ Execution is symbolic, so each element comes with the condition under which it i
 later elements are produced only under the condition that no earlier one has decided the result.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 from functools import partial

@@ -25,8 +25,6 @@ The attributes of a context are grouped by their lifetime:
 A *footprint* records what a piece of code reads and writes, to show that the order of evaluation does not matter.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
 from copy import copy

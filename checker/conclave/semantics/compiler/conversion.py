@@ -9,8 +9,6 @@ leaves.
 collections of one kind, and otherwise keeps them apart as ``Cases``.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import reduce
 from itertools import product, zip_longest

@@ -7,8 +7,6 @@ that is present only if none does. Thus the present keys stay distinct and in in
 A declared map has a value for every key of its domain, so ``map_entry`` selects by index instead.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable
 from dataclasses import replace

@@ -6,8 +6,6 @@ may skip, in ``and``, ``or`` or a conditional expression, is evaluated under the
 side effects and model errors therefore count only in those states.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from functools import partial
 from typing import Any

@@ -4,8 +4,6 @@ An expression evaluates to a value, or to a reference: a ``Place``, an ``Alias``
 result into the object that a local variable is bound to. ``rvalue`` reads its current value.
 """
 
-from __future__ import annotations
-
 import inspect
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Iterator, Sequence

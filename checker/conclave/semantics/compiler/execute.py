@@ -9,8 +9,6 @@ state can continue, or up to its size, beyond which it fails.
 If the evaluator collects mistakes, execution goes on after each one, and its result serves only to find more.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from contextlib import nullcontext
 from dataclasses import dataclass, field

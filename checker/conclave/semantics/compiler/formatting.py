@@ -3,8 +3,6 @@
 That depends only on the value's type, so one stand-in per type is enough: ``f"{leader:2}"`` fails for None.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Callable, Sequence
 from itertools import product

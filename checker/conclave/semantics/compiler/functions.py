@@ -5,8 +5,6 @@ already evaluated. ``when`` adds a guard to the step, and ``within`` a bound. Th
 in ``iterators.py``, the tests of ``match`` in ``patterns.py``, and the reductions in ``reductions.py``.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import replace

@@ -4,8 +4,6 @@ The values form a tree, in which each level fixes some more bits. A subtree is d
 a condition is false in all its leaves, and that none fails there. The caller still tests the values that remain.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from typing import Any

@@ -9,8 +9,6 @@ Both functions also report whether Python guarantees the order. It does not for 
 caller must then refuse a result that depends on the order.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, MappingView, Set
 from contextlib import contextmanager, nullcontext
 from dataclasses import dataclass

@@ -7,8 +7,6 @@ in advance, as ``reversed`` reads its own. ``_prefetched`` refuses the call if t
 reading.
 """
 
-from __future__ import annotations
-
 import itertools
 import math
 from collections.abc import Callable, Iterable, Iterator, Sequence

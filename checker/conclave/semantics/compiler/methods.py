@@ -5,8 +5,6 @@ implementation has the parameters of the Python method, so binding the arguments
 methods of strings and integers are computed by Python itself, for all possible arguments (``tabulation.py``).
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Mapping, Sequence
 from functools import cache

@@ -1,7 +1,5 @@
 """Symbolic execution of network operations: sending, inspecting and dropping messages in transit."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import partial
 from itertools import permutations

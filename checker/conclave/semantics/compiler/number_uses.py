@@ -4,8 +4,6 @@ An expression has a set of *forms*, one for each way in which it may be computed
 Whatever the forms cannot express makes the numbers in it *opaque*, so that an unknown operator errs on the safe side.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace

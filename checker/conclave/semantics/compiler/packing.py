@@ -3,8 +3,6 @@
 A bag is a row of slots in descending order. A slot holds 0 if it is empty, and otherwise a packed element plus 1.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from conclave.base.deadline import check_deadlines

@@ -1,7 +1,5 @@
 """Selects record fields and map elements, uniformly for values, places and aliases."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

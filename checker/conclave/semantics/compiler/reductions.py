@@ -5,8 +5,6 @@ it is present. ``any``, ``all`` and ``next`` tell the iterable when they have th
 have no effects, as in Python. A result that depends on the order of a set is refused.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

@@ -4,8 +4,6 @@ A set from a state variable keeps its declared type through operators. A local s
 that, and otherwise an ``Aggregate``.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial, reduce
 from typing import Any

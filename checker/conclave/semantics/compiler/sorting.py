@@ -1,7 +1,5 @@
 """Symbolic ``sorted``, ``min`` and ``max``."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from functools import partial
 from itertools import combinations, product

@@ -5,8 +5,6 @@ only a few turns of long loops. It takes more until it has seen all code that th
 are therefore wrong, and nothing may search with them. A mistake that it finds is a suspicion for the compiler to check.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Callable, Collection, Iterator, Sequence
 from dataclasses import dataclass, field

@@ -9,8 +9,6 @@
 Data is immutable. What a reference holds is kept in the ``Context``, so both sides of a branch can share all values.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 from functools import reduce

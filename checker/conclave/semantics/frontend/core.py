@@ -4,8 +4,6 @@ The children of a node are evaluated in the order of its fields, unless its docs
 an expression whose value is ``True`` or ``False``. Lowering inserts ``Truth`` wherever Python tests a value.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass
 from functools import cached_property

@@ -6,8 +6,6 @@ fit becomes a ``Refused`` node. Functions such as ``map``, ``filter`` and ``divm
 lambdas. The back ends therefore implement only the reductions and the names in ``BUILTINS``.
 """
 
-from __future__ import annotations
-
 import collections
 import copy
 import dataclasses

@@ -9,8 +9,6 @@ Unsupported Python, which includes all that ``grammar.py`` does not list, does n
 ``Refused`` node with the problem and a remedy, so that all mistakes in a function can be reported together.
 """
 
-from __future__ import annotations
-
 import ast
 import inspect
 from collections.abc import Callable, Iterator, Sequence

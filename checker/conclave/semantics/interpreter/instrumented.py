@@ -4,8 +4,6 @@
 state becomes a live view (see ``values.make_live``). Most functions need none of this and run unchanged.
 """
 
-from __future__ import annotations
-
 import ast
 import copy
 import sys

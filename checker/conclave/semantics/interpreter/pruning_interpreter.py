@@ -5,8 +5,6 @@ those that it has read. So the instances of a rule form a tree, which is split b
 each group in that tree remembers which of its parts were not disabled.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass, field

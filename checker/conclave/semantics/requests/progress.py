@@ -1,7 +1,5 @@
 """Progress reports of a running search."""
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Callable
 from dataclasses import dataclass

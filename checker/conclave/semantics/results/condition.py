@@ -1,7 +1,5 @@
 """The conditions in the author's source that make a property or an assertion false."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from conclave.base.errors import Position

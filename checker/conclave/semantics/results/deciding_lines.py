@@ -3,8 +3,6 @@
 All texts name a step as "step 12", with the number that the printed trace gives it. Reports link these words.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from conclave.base.errors import Position

@@ -4,8 +4,6 @@
 ``IsolatedFailover`` counts during a cut, a pause or a partition.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass, field, replace
 from typing import Any

@@ -1,7 +1,5 @@
 """Results of probabilistic model checking: probabilities and expected costs under the best and worst scheduler."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from decimal import ROUND_HALF_EVEN, Context, Decimal
 from fractions import Fraction

@@ -4,8 +4,6 @@
 a result only as the outcome of a check or a replay.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass
 from enum import Enum

@@ -1,7 +1,5 @@
 """``TrialResult``: the statement that only a finished check or replay can make."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 
 from conclave.base.numerals import plural

@@ -1,7 +1,5 @@
 """The lines of a model's source that a step executes."""
 
-from __future__ import annotations
-
 import inspect
 from dataclasses import dataclass
 from functools import lru_cache

@@ -3,8 +3,6 @@
 Where it returns None, the caller describes the run in steps and variables.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from conclave.semantics.interpreter.subject import SubjectInterface

@@ -3,8 +3,6 @@
 ``systems/programs/timeline/`` makes a timeline of a trace, and ``command/reports/timeline/`` shows it.
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field

@@ -4,8 +4,6 @@ The audit (``engines/audit/``) derives branch coverage from these logs. Logging 
 change the compiled system and costs little time.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import NamedTuple
 

@@ -5,8 +5,6 @@ An expression has one of three sorts: Boolean, integer with known interval bound
 object, so a back end translates each only once.
 """
 
-from __future__ import annotations
-
 import builtins
 from collections.abc import Callable, Container, Iterable, Sequence
 from contextlib import AbstractContextManager, nullcontext

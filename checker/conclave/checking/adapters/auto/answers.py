@@ -1,7 +1,5 @@
 """Collects the verdicts of the engines beside the explorer, and merges them with the explorer's result."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import replace
 from typing import TYPE_CHECKING

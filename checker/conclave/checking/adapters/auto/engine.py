@@ -8,8 +8,6 @@ For example, ``bully n=3 crashes=1`` is too small for any other engine to start.
 ``--threads 1``, with an option of its own such as ``--disk``, or if it searches zones.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from functools import partial
 

@@ -17,8 +17,6 @@ Each constant says what half or twice its value would do. The checks that it nam
 ``python -m benchmarks.policy``, with or without ``--held-out``, which replays recorded engines in seconds.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterable
 from dataclasses import dataclass, field

@@ -7,8 +7,6 @@ Nor is there a coordinating thread, which would fork at arbitrary points of the 
 acts whenever the explorer reports progress or polls its deadline, and stops the explorer by cancelling that deadline.
 """
 
-from __future__ import annotations
-
 import math
 import threading
 import time

@@ -9,8 +9,6 @@ Only ``--seconds`` goes by the clock. The other rules read the explorer's counts
 (``base/work.py``), and the processor time of the other engines. So a busy machine stops at the same point.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from conclave.base.deadline import Cause

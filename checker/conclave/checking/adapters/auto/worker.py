@@ -1,7 +1,5 @@
 """An engine in a worker of the default engine. It sends each ``Progress`` and ``SerializedVerdict`` at once."""
 
-from __future__ import annotations
-
 import errno
 from contextvars import Context
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """The engine ``every-n``. Each check imports this file, so the work is in ``proving.py``."""
 
-from __future__ import annotations
-
 from conclave.checking.adapters.symbolic.engine import CERTIFICATE, LEMMAS
 from conclave.checking.engine import Engine, PortfolioRole
 from conclave.language.formulas.formula import Formula

@@ -1,7 +1,5 @@
 """Adds a diagnosis to the verdict on a failed proof: a false lemma, or a counterexample to induction."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from dataclasses import replace
 from typing import TYPE_CHECKING

@@ -1,7 +1,5 @@
 """Verdicts from proofs by induction for every number of nodes. A proof counts only after its validation."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import partial
 from typing import TYPE_CHECKING

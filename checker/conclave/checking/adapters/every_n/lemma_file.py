@@ -3,8 +3,6 @@
 Users edit such files, so each carries a checksum, and only an unedited one is replaced.
 """
 
-from __future__ import annotations
-
 import hashlib
 import keyword
 import os

@@ -9,8 +9,6 @@ otherwise *unknown*, with the step at which the proof fails.
 Beside the explorer, the engine reports only proofs: its counterexamples would be about another number of nodes.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable
 from dataclasses import replace

@@ -5,8 +5,6 @@ then uses the model's own measures and lemmas, or has them guessed if the model 
 its formulas have been validated against the compiled model.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import cached_property, partial
 from typing import TYPE_CHECKING

@@ -6,8 +6,6 @@ all states only for the properties that this leaves open. After a search on a cl
 machine. Each finding is stored as soon as it is known, so that a limit or Ctrl-C makes only the rest *unknown*.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import replace

@@ -3,8 +3,6 @@
 Counts decide this, never the clock, so a model is refused or answered in the same way on every machine.
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Callable
 from typing import TYPE_CHECKING

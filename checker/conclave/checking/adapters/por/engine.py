@@ -5,8 +5,6 @@ the proof turns out to be costly, the explorer is tried first, for as long as th
 reduced search, the explorer gets the properties that are left open. ``--reduced-only`` turns both off.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import TYPE_CHECKING
 

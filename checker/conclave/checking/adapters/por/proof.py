@@ -5,8 +5,6 @@ links have no declared capacity, the proof is about a copy of the system in whic
 keeps links short, so it would never notice that the present sizes are too small for the runs that it skips.
 """
 
-from __future__ import annotations
-
 from collections.abc import Generator
 
 from conclave.base.errors import ModelMistake

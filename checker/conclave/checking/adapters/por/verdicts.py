@@ -8,8 +8,6 @@ What the reduced graph cannot decide, such as whether a link of a given capacity
 ``UNSUPPORTED``, and is left to the explorer.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from contextlib import closing, suppress
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The engine ``simulate``: random runs, for models too large for the other engines. It can only find violations."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from conclave.base.deadline import Cause, GaveUp, interruptible

@@ -4,8 +4,6 @@ The interpreter evaluates the atoms, which is far slower than the native walk. S
 those first the loop alone: if that satisfies the formula, the run mostly does.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace

@@ -4,8 +4,6 @@ The walk is native code (``engines/search/random_walk.py``). A violating run is 
 replayed by the reference interpreter before it is reported. ``lassos.py`` looks for the violations of LTL formulas.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterator
 from functools import lru_cache

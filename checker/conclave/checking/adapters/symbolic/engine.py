@@ -4,8 +4,6 @@ An engine is a list of stages, which ``stages.py`` carries out. ``induction`` al
 lemmas. Every command loads this module to list the engines, so it imports the solvers only when it checks a model.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from functools import partial
 from pathlib import Path

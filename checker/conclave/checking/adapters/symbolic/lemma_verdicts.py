@@ -5,8 +5,6 @@ and each result into a verdict that names the model errors which the proof leave
 property *unknown*, never *violated*.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterator
 from dataclasses import replace

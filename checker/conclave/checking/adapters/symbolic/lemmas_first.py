@@ -8,8 +8,6 @@ A proof from lemmas is *conditional* if it assumes that the model has no error a
 bad state, so such a proof is withdrawn unless the fallback proves *no model error* as well.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from dataclasses import replace
 from pathlib import Path

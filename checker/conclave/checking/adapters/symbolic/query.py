@@ -1,7 +1,5 @@
 """A model that is compiled for the solvers, and their verdict on one of its state properties."""
 
-from __future__ import annotations
-
 import time
 from dataclasses import dataclass, replace
 from functools import lru_cache, partial

@@ -5,8 +5,6 @@ begins. If each property went through all its stages in turn, one that is hard t
 of three steps for the next.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterator, Sequence
 from contextlib import closing

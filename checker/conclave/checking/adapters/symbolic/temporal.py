@@ -5,8 +5,6 @@ property, which is cheap and can be proved, so it comes first. The search for a 
 formula and infinite runs, but costs more.
 """
 
-from __future__ import annotations
-
 from contextlib import suppress
 from dataclasses import replace
 from functools import partial
