@@ -78,6 +78,11 @@ DOORS = {
     "refuting/walks/look.py": Door("look_beyond has_near_bound report_on_walks start_compiled_runs", _RUNS),
     "refuting/timed/silent_link.py": Door("silent_link start_silent_link", _RUNS),
     "refuting/shared_counterexamples.py": Door("shared_counterexamples refutations", _RUNS),
+    "refuting/stale_leader.py": Door("stale_leader", _RUNS),
+    "diagnosing/easier_answers.py": Door(
+        "Changes describe_answers describe_random_violation evidence_for_unknowns is_within weaker_answers",
+        "It returns words and evidence for an unknown, and says which scopes are too large to try.",
+    ),
     "refuting/timed/timed_runs.py": Door("TimedRuns", _REPLAY),
     "refuting/saved/replaying.py": Door("replay_saved replay_of_copy", _REPLAY),
     "refuting/saved/saved_run.py": Door("save has_counterexample SavedRun SavedStep TIME", _REPLAY),

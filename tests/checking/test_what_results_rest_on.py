@@ -3,9 +3,9 @@
 import pytest
 
 from conclave import check
-from conclave.checking.further.stale_leader import STALE_LEADER
 from conclave.command.as_json import run_as_dict
 from conclave.command.show_scope import notes_text, scope_text
+from conclave.refuting.stale_leader import STALE_LEADER
 from conclave.semantics.results.assumptions import AssumptionKind
 from conclave.semantics.results.verdict import Verdict
 from tests.editing import edited

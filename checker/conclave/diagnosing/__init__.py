@@ -6,5 +6,6 @@ Whatever needs further checks, such as advice, is in ``explaining/``.
 Start with ``hints/``, which flags what is legal but suspicious.
 
 * ``faults/`` finds the faults of a model, and names those that a check has left out.
+* ``easier_answers.py`` words what the attempts of a check have found in easier scopes.
 * ``recording/`` records what the author's code does in a step, for a hint and for ``explaining/why/``.
 """

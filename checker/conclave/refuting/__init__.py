@@ -9,6 +9,7 @@ Start with ``first_runs/``, the few runs with which a check begins.
 * ``timed/`` takes random runs of a model with durations, and searches a link that stays silent.
 * ``saved/`` writes a run to a file, and replays a run in a changed model.
 * ``shared_counterexamples.py`` tries the counterexample to one property on the others.
+* ``stale_leader.py`` looks for a leader that leads forever beside its successor, which gives a note.
 * ``growth/`` finds runs that outgrow a size, so that the search can begin with a larger one.
 * ``clocks/`` drops the runs that only the rounding of drifting clocks allows.
 """

@@ -153,7 +153,7 @@ class Agenda:
         alone = threshold(budgets.WORK_ALONE, low=0.0)
         is_late = limit is not None and self._runner.elapsed > min(alone, _SHARE_OF_LIMIT_ALONE * limit)
         if not self._is_long and (self._tally.spent > alone or is_late):
-            from conclave.checking.scopes.report import describe_random_violation
+            from conclave.diagnosing.easier_answers import describe_random_violation
 
             self._is_long = True
             for verdict in self._sampled:

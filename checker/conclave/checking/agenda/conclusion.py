@@ -1,27 +1,22 @@
 """Adds what the attempts have found to the result of the user's question, however that has ended."""
 
-from collections.abc import Collection, Iterable, Iterator, Mapping
-from functools import partial
+from collections.abc import Iterable, Iterator, Mapping
 
 from conclave.base.deadline import Cause
 from conclave.base.exact import exact_text
-from conclave.base.text import map_parts
 from conclave.checking.agenda.standing import Standing
-from conclave.checking.scopes.sequence import is_within
 from conclave.deciding.asking.ledger import KeptVerdict
 from conclave.deciding.asking.log import note_marks
 from conclave.deciding.asking.simplest import supersedes
-from conclave.deciding.asking.unknown import NO_STALLS, SMALLER
 from conclave.deciding.decision import decide
-from conclave.deciding.evidence import Carries, CoveredBy, Evidence, RelatedAnswer, SimplerRun, Weaker, Widened
+from conclave.deciding.evidence import Carries, CoveredBy, Evidence, RelatedAnswer, SimplerRun, Widened
 from conclave.deciding.questions import longest_stall
+from conclave.diagnosing.easier_answers import evidence_for_unknowns
 from conclave.language.model import Model
-from conclave.language.timeouts.budget import EARLY_TIMEOUTS
-from conclave.language.timeouts.parameters import LONGEST_STALL, SLOW_LINKS
+from conclave.language.timeouts.parameters import LONGEST_STALL
 from conclave.semantics.requests.request import Request
-from conclave.semantics.results.reasons import Remedies
 from conclave.semantics.results.verdict import ALL_DECIDED, Run, Stop, Verdict
-from conclave.semantics.results.weaker import Trial, TrialKind, WeakerAnswer, delays_of
+from conclave.semantics.results.weaker import delays_of
 
 
 def concluded(request: Request, result: Run, standing: Standing, stop: Stop | None) -> Run:
@@ -77,60 +72,12 @@ def _for_open_verdicts(result: Run, standing: Standing, entries: Mapping[str, Ke
         yield CoveredBy(standing.widest)
     yield from (Widened(proof, 1, is_demanded=True) for proof in proofs)
 
-    weaker = standing.weaker_answers()
-    tried = _best_remedy(result.model, weaker, {verdict.property for verdict in unknown} - standing.answered)
-    for verdict in unknown:
-        answers = weaker.get(verdict.property, [])
-        strongest = tuple(one for k, one in enumerate(answers) if _is_strongest(one, answers[:k], answers))
-        reason = verdict.reason if tried is None else map_parts(partial(_with_tried_remedy, tried), verdict.reason)
-        yield Weaker(verdict.property, strongest, reason)
-    yield from (one for one in standing.trials() if not _is_outdone(one.trial, weaker.get(one.name, ())))
-
-
-def _is_outdone(trial: Trial, answers: Iterable[WeakerAnswer]) -> bool:
-    """Without stalls, an answer for the cold start says more than one from a settled cluster."""
-    is_answered = any(answer.parameters.keys() <= {SLOW_LINKS, LONGEST_STALL} for answer in answers)
-    return is_answered and trial.kind is TrialKind.SETTLED_WITHOUT_STALL
-
-
-def _best_remedy(
-    model: Model, weaker: Mapping[str, list[WeakerAnswer]], unknown: Collection[str]
-) -> WeakerAnswer | None:
-    """Return the answer to recommend: if possible, a violation of an unknown property.
-
-    A shorter stall is never recommended. It would give a ✓ only because the timeouts outlast it. Nor is a
-    proof without a fault that the user has asked about.
-    """
-    answers = [(name, one) for name, some in weaker.items() for one in some if LONGEST_STALL not in one.parameters]
-    violations = [one for name, one in answers if name in unknown and not one.holds]
-    proofs = [one for _, one in answers if one.holds and not _drops_asked_fault(model, one)]
-    return next(iter(violations or proofs), None)
-
-
-def _drops_asked_fault(model: Model, answer: WeakerAnswer) -> bool:
-    """Return whether the scope of an answer lacks a fault, other than those that Conclave adds by itself."""
-    unasked = {SLOW_LINKS, EARLY_TIMEOUTS}.difference(model.__given__)
-    return any(value == 0 and name not in unasked for name, value in answer.parameters.items())
-
-
-def _with_tried_remedy(tried: WeakerAnswer, part: str) -> str:
-    """Give the parameters that are known to have an answer, if this part of a reason has the general remedies."""
-    if not isinstance(part, Remedies) or SMALLER not in part.options:
-        return part
-    general = {SMALLER, NO_STALLS} if SLOW_LINKS in tried.parameters or not tried.holds else {SMALLER}
-    others = (option for option in part.options if option not in general)
-    finding = "an answer" if tried.holds else "a counterexample"
-    return Remedies(*others, f"give {tried.assignments}, which has {finding}")
+    yield from evidence_for_unknowns(
+        result.model, unknown, standing.weaker_answers(), standing.trials(), standing.answered
+    )
 
 
 def _was_cut_short(verdict: Verdict, result: Run) -> bool:
     """What the horizon leaves unknown, a search that was cut short might have decided."""
     is_stopped = verdict.lacked_resources or verdict.cause in (Cause.INTERRUPT, Cause.UNBOUNDED)
     return is_stopped or (verdict.cause is Cause.HORIZON and result.is_cut_short)
-
-
-def _is_strongest(answer: WeakerAnswer, later: list[WeakerAnswer], answers: Iterable[WeakerAnswer]) -> bool:
-    if any(other.parameters == answer.parameters for other in later):
-        return False
-    others = (other for other in answers if other.parameters != answer.parameters and other.holds == answer.holds)
-    return not any(is_within(answer.parameters, other.parameters) for other in others)

@@ -46,11 +46,13 @@ class Member:
 
     allowed: the work that its worker may do. It only grows, and like ``granted`` it is the same on every machine.
     counted: the number of reports that have counted.
+    has_time_limit: its processor time then counts as work, too, so that a wrong price starves no other search.
     """
 
     attempt: Attempt
     task: Task
     model: Model
+    has_time_limit: bool
     share: float = 0.0
     granted: float = 0.0
     allowed: float = 0.0
@@ -64,14 +66,18 @@ class Member:
         self.allowed = max(self.allowed, self.granted + self.share * budgets.LEAD_WORK)
 
     @property
+    def _used(self) -> float:
+        return max(self.task.spent, self.task.seconds) if self.has_time_limit else self.task.spent
+
+    @property
     def lags(self) -> bool:
         """An evicted worker is not awaited, so a lack of memory may change a mark."""
-        return self.task.is_alive and self.task.spent <= self.granted
+        return self.task.is_alive and self._used <= self.granted
 
     @property
     def lead(self) -> float:
         """How far it is ahead, in work of the user's question."""
-        ahead = self.task.spent - self.granted
+        ahead = self._used - self.granted
         return ahead / self.share if self.share else ahead
 
     def arrived(self, work: float = inf) -> list[Envelope]:

@@ -4,6 +4,6 @@ A question takes a ``Check``, searches variants of its model with ``deciding/ask
 changes no verdict: ``deciding/decision.py`` does. To add one, give it a file here and a line in ``plan_of``. If it
 leaves a limit, ``deciding/cutoffs.py`` has to list that.
 
-``stale_leader.py`` follows the plan. ``changing_leaders.py`` comes last, after the wider scopes of ``scopes/``.
+``changing_leaders.py`` comes last, after the wider scopes of ``scopes/``.
 ``initial_goals.py`` is asked even if the plan has not ended, by ``run_engine.py``.
 """

@@ -9,31 +9,21 @@ from contextlib import suppress
 from dataclasses import replace
 
 from conclave.base.errors import ModelFault, ModelMistake, UsageError
-from conclave.checking.scopes.report import (
-    CheckScope,
-    Report,
-    StandInAnswer,
-    describe_answers,
-    describe_failover,
-    replayed,
-)
-from conclave.checking.scopes.sequence import EasierScope, is_within, shorter_stalls
+from conclave.checking.scopes.report import CheckScope, Report, StandInAnswer, replayed
+from conclave.checking.scopes.sequence import EasierScope, shorter_stalls
 from conclave.deciding.asking.follow_up import as_search
 from conclave.deciding.asking.ledger import Ledger
 from conclave.deciding.asking.log import asking_all
 from conclave.deciding.asking.search import FoldedSearch
 from conclave.deciding.cutoffs import stall_cutoffs
-from conclave.deciding.decision import has_run, revise_limits
-from conclave.deciding.evidence import BoundedBy, Carries, Relation, StandIn
+from conclave.deciding.decision import has_run
+from conclave.deciding.evidence import Carries, Relation, StandIn
+from conclave.diagnosing.easier_answers import describe_answers, is_within, weaker_answers
 from conclave.language.model import Model
-from conclave.language.timeouts.budget import EARLY_TIMEOUTS
 from conclave.language.units import with_unit
 from conclave.semantics.requests.request import Request
-from conclave.semantics.results.assumptions import AssumptionKind
-from conclave.semantics.results.cutoffs import CutoffKind
-from conclave.semantics.results.reasons import detail
-from conclave.semantics.results.verdict import Outcome, Run, Verdict
-from conclave.semantics.results.weaker import WeakerAnswer, delays_of, describe_scope
+from conclave.semantics.results.verdict import Run, Verdict
+from conclave.semantics.results.weaker import delays_of, describe_scope
 
 SHORTER_STALL = StandIn(Relation.UNDER_APPROXIMATION, confirms=Carries.PROBABILITY | Carries.TIES)
 """A longer stall adds choices of the scheduler, but none of chance. A proof needs the limit from ``_of_stall``."""
@@ -59,7 +49,7 @@ def ask_scopes(scopes: Callable[[Model], list[EasierScope]], request: Request, c
 
             answers = [answer for verdict in found.verdicts for answer in _answers(known, scope, found, verdict)]
             names = [verdict.property for verdict in found.verdicts] if is_in_order else []
-            report = Report(line, answers, _weaker_answers(scope, found), suffices_for=names)
+            report = Report(line, answers, weaker_answers(scope.changes, found), suffices_for=names)
             yield report if scope.stall is None else report._replace(found=found)
 
 
@@ -85,27 +75,3 @@ def _of_stall(model: Model, scope: EasierScope, verdict: Verdict) -> StandInAnsw
     return StandInAnswer(
         replace(SHORTER_STALL, cutoffs=limits) if scope.is_enough or not limits else SHORTER_STALL, verdict
     )
-
-
-def _weaker_answers(scope: EasierScope, found: Run) -> list[tuple[str, WeakerAnswer]]:
-    decided = (verdict for verdict in found.verdicts if verdict.outcome in (Outcome.HOLDS, Outcome.VIOLATED))
-    return [(verdict.property, _weaker_answer(scope, verdict)) for verdict in decided]
-
-
-def _weaker_answer(scope: EasierScope, verdict: Verdict) -> WeakerAnswer:
-    """The answer names the parameters of its scope, so its qualifier leaves them out."""
-    if EARLY_TIMEOUTS in scope.changes:
-        others = (one for one in verdict.assumptions if one.kind is not AssumptionKind.EARLY_TIMEOUTS)
-        verdict = verdict.revise_proof(assumptions=tuple(others))
-    if scope.stall is not None:
-        limits = tuple(cutoff for cutoff in verdict.bounded_by if cutoff.kind is not CutoffKind.STALL)
-        verdict = revise_limits(verdict, BoundedBy(verdict.property, limits))
-    whole = "; ".join(filter(None, (verdict.short_qualifier, describe_failover(verdict))))
-    qualifier = detail(whole, _limits_of(verdict))
-    return WeakerAnswer(scope.changes, verdict.outcome is Outcome.HOLDS, qualifier)
-
-
-def _limits_of(verdict: Verdict) -> str:
-    """Return the limits of a verdict, and which runs it leaves out, apart from those with endless ties."""
-    assumptions = tuple(one for one in verdict.assumptions if one.kind is not AssumptionKind.TIES_STOP)
-    return verdict.revise_proof(assumptions=assumptions).short_qualifier

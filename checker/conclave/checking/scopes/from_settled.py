@@ -10,13 +10,14 @@ from dataclasses import replace
 from conclave.base.deadline import GaveUp
 from conclave.base.errors import ModelFault, ModelMistake, UsageError
 from conclave.checking.race_limit import can_stall
-from conclave.checking.scopes.report import CheckScope, Report, StandInAnswer, describe_answers, replayed
+from conclave.checking.scopes.report import CheckScope, Report, StandInAnswer, replayed
 from conclave.checking.scopes.sequence import EasierScope
 from conclave.checking.settled_start import from_settled, with_room_for_ties
 from conclave.deciding.asking.ledger import Ledger, is_finding
 from conclave.deciding.asking.log import asking_all
 from conclave.deciding.asking.search import FoldedSearch
 from conclave.deciding.evidence import Carries, Relation, StandIn, Tried
+from conclave.diagnosing.easier_answers import describe_answers
 from conclave.language.timeouts.parameters import SLOW_LINKS
 from conclave.language.units import time_unit_of
 from conclave.semantics.requests.request import Request

@@ -5,16 +5,11 @@ from contextlib import suppress
 
 from conclave.base.deadline import interruptible
 from conclave.base.errors import ModelFault, ModelMistake, UsageError
-from conclave.checking.scopes.report import (
-    CheckScope,
-    Report,
-    StandInAnswer,
-    describe_answers,
-    describe_random_violation,
-)
+from conclave.checking.scopes.report import CheckScope, Report, StandInAnswer
 from conclave.checking.scopes.sequence import fewer_nodes, shorter_stalls
 from conclave.deciding import budgets
 from conclave.deciding.evidence import THE_MODEL, Tried
+from conclave.diagnosing.easier_answers import describe_answers, describe_random_violation
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome
 from conclave.semantics.results.weaker import WeakerAnswer, describe_scope

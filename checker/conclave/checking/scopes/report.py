@@ -1,4 +1,4 @@
-"""What an attempt tells the agenda (``agenda/``), and the lines that the user sees of it."""
+"""What an attempt tells the agenda (``agenda/``)."""
 
 from collections.abc import Callable, Collection, Sequence
 from typing import NamedTuple
@@ -6,12 +6,9 @@ from typing import NamedTuple
 from conclave.deciding.asking.search import FoldedSearch
 from conclave.deciding.evidence import THE_MODEL, StandIn, Tried
 from conclave.semantics.requests.request import Request
-from conclave.semantics.results.cutoffs import CutoffKind, describe_cutoffs
-from conclave.semantics.results.election_properties import MAIN_PROPERTIES
 from conclave.semantics.results.limits import FROM_SETTLED
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 from conclave.semantics.results.weaker import WeakerAnswer
-from conclave.semantics.traces.trace_text import join_with_and
 
 CheckScope = Callable[[Request, FoldedSearch], Run]
 """Takes one scope to its final verdicts."""
@@ -57,26 +54,3 @@ def replayed(request: Request, found: Run, violation: Verdict) -> list[StandInAn
     if real is None or real.outcome is not Outcome.VIOLATED:
         return []
     return [StandInAnswer(THE_MODEL, real.with_limit(FROM_SETTLED) if violation.is_from_settled else real)]
-
-
-def describe_answers(title: str, verdicts: Sequence[Verdict], unit: str | None = None) -> str:
-    """Return a line on what an easier scope has decided, or "". It names a minor property only if that fails."""
-    shown = [verdict for verdict in verdicts if verdict.property in MAIN_PROPERTIES] or verdicts
-    clauses = [f"{one.property} is violated" for one in verdicts if one.outcome is Outcome.VIOLATED]
-    clauses += ["a model error" for one in verdicts if one.outcome is Outcome.MODEL_ERROR][:1]
-    holding: dict[str, list[str]] = {}
-    for verdict in (verdict for verdict in shown if verdict.outcome is Outcome.HOLDS):
-        limits = [cutoff for cutoff in verdict.bounded_by if cutoff.kind is not CutoffKind.STALL]
-        chance = " with probability 1" if verdict.is_almost_sure else ""
-        holding.setdefault(f"{chance} {describe_cutoffs(limits)}" if limits else chance, []).append(verdict.property)
-    clauses += [f"{join_with_and(names)} hold{'s' * (len(names) == 1)}{limit}" for limit, names in holding.items()]
-    clauses += filter(None, (describe_failover(verdict, unit) for verdict in shown))
-    return f"{title}: {'; '.join(clauses)}" if clauses else ""
-
-
-def describe_random_violation(verdict: Verdict) -> str:
-    return f"in a random run: {verdict.sign} {verdict.property} is violated"
-
-
-def describe_failover(verdict: Verdict, unit: str | None = None) -> str:
-    return "" if verdict.failover is None else f"longest time without a leader: {verdict.failover.text_in(unit)}"

@@ -67,6 +67,13 @@ class Task:
         """The work that it has done at least, or infinity at its end. The values from before have arrived."""
         return max(self._reported_work, self._tally.spent)
 
+    @property
+    def seconds(self) -> float:
+        """The processor time of its worker so far, or 0 if that is not known."""
+        if self.worker is None or self.worker.is_finished:
+            return 0.0
+        return (self.worker.seconds if isinstance(self.worker, Coroutine) else self.worker.processor_seconds) or 0.0
+
     def fork(self) -> None:
         """Give the work to another process. Raises like ``Worker``."""
 
@@ -119,10 +126,8 @@ class Task:
 
     def discard(self) -> None:
         """Stop the work, and log the time that it has spent in vain."""
-        worker = self.worker
-        if worker is not None and not worker.is_finished and self.started is not None:
-            measured = worker.seconds if isinstance(worker, Coroutine) else worker.processor_seconds
-            seconds = measured or time.perf_counter() - self.started
+        if self.is_alive and self.started is not None:
+            seconds = self.seconds or time.perf_counter() - self.started
             record(replace(self._entry, seconds=seconds, answer="not used", is_in_worker=True))
         self.stop()
 
