@@ -80,7 +80,8 @@ DOORS = {
     "refuting/shared_counterexamples.py": Door("shared_counterexamples refutations", _RUNS),
     "refuting/stale_leader.py": Door("stale_leader", _RUNS),
     "diagnosing/easier_answers.py": Door(
-        "Changes describe_answers describe_random_violation evidence_for_unknowns is_within weaker_answers",
+        "Changes describe_answers describe_random_violation describe_verdict evidence_for_unknowns is_within "
+        "weaker_answers",
         "It returns words and evidence for an unknown, and says which scopes are too large to try.",
     ),
     "refuting/timed/timed_runs.py": Door("TimedRuns", _REPLAY),

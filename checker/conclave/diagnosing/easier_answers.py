@@ -136,3 +136,12 @@ def describe_random_violation(verdict: Verdict) -> str:
 
 def _describe_failover(verdict: Verdict, unit: str | None = None) -> str:
     return "" if verdict.failover is None else f"longest time without a leader: {verdict.failover.text_in(unit)}"
+
+
+def describe_verdict(verdict: Verdict) -> str:
+    if not verdict.is_proof:
+        return f"{verdict.sign} {verdict.property} is violated"
+    limits = " with probability 1" if verdict.is_almost_sure else ""
+    if verdict.bounded_by:
+        limits += f" {describe_cutoffs(verdict.bounded_by)}"
+    return f"{verdict.sign} {verdict.property} holds{', but vacuously' if verdict.vacuous else limits}"

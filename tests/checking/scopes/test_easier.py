@@ -164,3 +164,12 @@ def test_a_violation_with_fewer_nodes_and_the_stall_leads_the_line() -> None:
     assert verdicts_text(result).splitlines()[1].strip() == "violated with n=2"
     assert "violated with n=2; holds without stalls" in verdicts_text(result, verbose=True)
     assert result.verdict("uniqueness").reason.endswith("give n=2, which has a counterexample")
+
+
+def test_a_folded_proof_does_not_speak_for_what_only_a_shorter_stall_was_asked() -> None:
+    """Without ``leader_of``, a note says if leaders may take turns. The figures are those of the folded links."""
+    source = edited(SOURCE.format(guard="True"), "def leader_of(", "def followed(")
+    result, _ = checked(define(source)["Beats"](crashes=1), longest=1, is_endless=False)
+    assert result.verdict("recovery").sign == "✓"
+    assert any("whether one leader stays is unknown" in note for note in result.notes)
+    assert f"{result.figures.states} zones" in result.verdict("recovery").scope

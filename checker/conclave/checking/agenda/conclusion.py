@@ -5,18 +5,20 @@ from collections.abc import Iterable, Iterator, Mapping
 from conclave.base.deadline import Cause
 from conclave.base.exact import exact_text
 from conclave.checking.agenda.standing import Standing
+from conclave.checking.further.changing_leaders import MAY_TAKE_TURNS
 from conclave.deciding.asking.ledger import KeptVerdict
 from conclave.deciding.asking.log import note_marks
 from conclave.deciding.asking.simplest import supersedes
 from conclave.deciding.decision import decide
-from conclave.deciding.evidence import Carries, CoveredBy, Evidence, RelatedAnswer, SimplerRun, Widened
-from conclave.deciding.questions import longest_stall
+from conclave.deciding.evidence import THE_MODEL, Carries, CoveredBy, Evidence, RelatedAnswer, SimplerRun, Widened
+from conclave.deciding.questions import has_default_stall, longest_stall
 from conclave.diagnosing.easier_answers import evidence_for_unknowns
 from conclave.language.model import Model
 from conclave.language.timeouts.parameters import LONGEST_STALL
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import ALL_DECIDED, Run, Stop, Verdict
 from conclave.semantics.results.weaker import delays_of
+from conclave.specs.election import takes_turns_by_default
 
 
 def concluded(request: Request, result: Run, standing: Standing, stop: Stop | None) -> Run:
@@ -39,6 +41,7 @@ def concluded(request: Request, result: Run, standing: Standing, stop: Stop | No
         from conclave.checking.scopes.until_goal import proofs_of_goals
 
         result = note_marks(decide(result, proofs_of_goals(request, result, entry.verdict)), entry.finder)
+    result = decide(result, _note_on_turns(request.model, result, of_scopes.get("recovery")))
     return decide(result, _notes_on_stalls(request.model, result, of_scopes.values()))
 
 
@@ -55,6 +58,20 @@ def _simpler_runs(result: Run, runs: Mapping[str, KeptVerdict]) -> Iterator[Evid
     for verdict in result.verdicts:
         if verdict.property in runs and supersedes(simpler := runs[verdict.property].verdict, verdict):
             yield SimplerRun(simpler)
+
+
+def _note_on_turns(model: Model, result: Run, recovery: KeptVerdict | None) -> Iterator[str]:
+    """Only a shorter stall was asked whether the leader changes forever, but a folded proof is about any stall."""
+    if (
+        recovery is None
+        or recovery.stand_in != THE_MODEL
+        or not has_default_stall(model)
+        or MAY_TAKE_TURNS in result.notes
+    ):
+        return
+    is_shown = any(verdict.property == "recovery" and verdict.is_proof for verdict in result.verdicts)
+    if is_shown and not result.verdict("recovery").reason and takes_turns_by_default(model):
+        yield MAY_TAKE_TURNS
 
 
 def _notes_on_stalls(model: Model, result: Run, proofs: Iterable[KeptVerdict]) -> Iterator[str]:

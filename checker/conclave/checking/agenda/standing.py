@@ -2,7 +2,7 @@
 
 from collections import Counter
 from collections.abc import Collection
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING
 
 from conclave.deciding.asking.ledger import Ledger
@@ -45,22 +45,22 @@ class Standing:
             kept = self.ledger.offer(stand_in, verdict, name)
             if kept is not None and kept.is_proof and report.found is not None:
                 self.widest = report.found
-        if report.found is not None and self.folded is not None:
-            self._extend_to_any_stall()
+        if report.found is not None and (folded := self.folded) is not None:
+            self._extend_to_any_stall(folded)
 
     @property
     def folded(self) -> Run | None:
         return next((report.folded for report in self.all_reports if report.folded is not None), None)
 
-    def _extend_to_any_stall(self) -> None:
+    def _extend_to_any_stall(self, folded: Run) -> None:
         """Offer the folded proofs for each check with a shorter stall. Those of the longest come last, and so stay."""
         from conclave.checking.scopes.any_stall import any_stall
         from conclave.checking.scopes.folded_links import ANY_STALL
 
         checks = (report.found for report in self.all_reports if report.found is not None)
         for found in sorted(checks, key=lambda found: longest_stall(found.model)):
-            evidence = [*any_stall(self.ledger.request, found, FoldedSearch(self.folded))]
-            wider = decide(found, evidence)
+            evidence = [*any_stall(self.ledger.request, found, FoldedSearch(folded))]
+            wider = replace(decide(found, evidence), figures=folded.figures, rules=folded.rules, unreached=())
             for name in (piece.folded.property for piece in evidence if isinstance(piece, ForAnyStall)):
                 if self.ledger.offer(THE_MODEL, wider.verdict(name), ANY_STALL) is not None:
                     self.widest = wider

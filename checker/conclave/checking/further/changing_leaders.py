@@ -16,6 +16,8 @@ from conclave.semantics.results.verdict import Outcome
 from conclave.semantics.traces.trace_text import join_with_and
 from conclave.specs.election import recovery, recovery_without_turns, takes_turns_by_default
 
+MAY_TAKE_TURNS = "whether one leader stays is unknown; to check that, let takes_turns() return False"
+
 
 def lasting_recovery(request: Request) -> Sequence[tuple[TemporalProperty, Formula]]:
     """Return the stronger form of recovery, if it will be asked. The explorer decides it while it has the graph."""
@@ -46,7 +48,7 @@ def changing_leaders(check: Check) -> Iterator[Evidence]:
         yield RelatedAnswer(replace(proof, reason=reason).revise_search(is_beside_explorer=False), Carries.PROOFS)
         yield "to make endless changes of the leader a violation, and see the run, let takes_turns() return False"
     elif not lasting.is_proof:
-        yield "whether one leader stays is unknown; to check that, let takes_turns() return False"
+        yield MAY_TAKE_TURNS
 
 
 def _with_lasting_leader(model: Model) -> Model:

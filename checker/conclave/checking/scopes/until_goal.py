@@ -18,10 +18,10 @@ from conclave.deciding.claims import evidence_of
 from conclave.deciding.decision import carried, decide
 from conclave.deciding.evidence import Carries, Evidence, Relation, StandIn, Unasked, Widened
 from conclave.deciding.time_method import allows_zones
+from conclave.diagnosing.easier_answers import describe_verdict
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.semantics.requests.forecast import SearchHistory
 from conclave.semantics.requests.request import Request
-from conclave.semantics.results.cutoffs import describe_cutoffs
 from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 
@@ -73,7 +73,7 @@ def search_until_goals(request: Request, check: CheckScope) -> Iterator[Report]:
 
 
 def _report(verdict: Verdict) -> Report:
-    return Report(f"{_title(verdict.property)}: {_describe(verdict)}", [StandInAnswer(RUNS_UNTIL_GOAL, verdict)])
+    return Report(f"{_title(verdict.property)}: {describe_verdict(verdict)}", [StandInAnswer(RUNS_UNTIL_GOAL, verdict)])
 
 
 def answer_of(question: Request, found: Run) -> Verdict | None:
@@ -113,12 +113,3 @@ def proofs_of_goals(request: Request, result: Run, proof: Verdict) -> Iterator[E
 
 def _title(name: str) -> str:
     return "up to the first leader" if name == "termination" else UP_TO_THE_GOAL
-
-
-def _describe(verdict: Verdict) -> str:
-    if not verdict.is_proof:
-        return f"{verdict.sign} {verdict.property} is violated"
-    limits = " with probability 1" if verdict.is_almost_sure else ""
-    if verdict.bounded_by:
-        limits += f" {describe_cutoffs(verdict.bounded_by)}"
-    return f"{verdict.sign} {verdict.property} holds{', but vacuously' if verdict.vacuous else limits}"
