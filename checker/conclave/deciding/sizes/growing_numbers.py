@@ -44,7 +44,6 @@ from conclave.semantics.compiler.prepared import (
     ignores_link_contents,
     offer_compiler_hints,
     saturation_effects,
-    varying_cells,
 )
 from conclave.semantics.interpreter.clocked_steps import is_owed_a_leader
 from conclave.semantics.interpreter.gaps import NumberClass
@@ -238,8 +237,8 @@ def _compiled_anew(request: Request, model: Model, terms: type[RecordingTerms]) 
 def _with_predicates(request: Request, model: Model, terms: RecordingTerms) -> TransitionSystem:
     with interruptible(request.deadline):
         compiled = _as_searched(request, model)
-        states = list(request.selection.states)
-        system = compile_model(compiled, states, terms, lists_mistakes=False, varying=varying_cells(compiled))
+        # It takes no hint on cells that vary: the terms also record what they meet while some are still constant.
+        system = compile_model(compiled, list(request.selection.states), terms, lists_mistakes=False)
         for prop, formula in request.selection.temporal:
             parts = []
             with suppress(UsageError):  # the search reports it
