@@ -94,7 +94,8 @@ def _are_worthwhile(request: Request) -> bool:
 
 def _may_outgrow_int(request: Request) -> bool:
     """Without durations, a search overflows in its first steps, and so loses little."""
-    return _has_int(request.model) and timing_of(request.model).has_durations and not request.policy.is_settled
+    timing = timing_of(request.model)
+    return _has_int(request.model) and timing.has_durations and not timing.too_long and not request.policy.is_settled
 
 
 def _nodes(model: Model) -> int:
