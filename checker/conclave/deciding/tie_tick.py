@@ -1,7 +1,7 @@
 """Chooses a tick in which the ranges of random timeouts have room for all rivals.
 
 Zones prove that chance ends the ties only if each timer can expire more than a latency after the one before. A range
-from 200 to 400 in ticks of 100 has three values, and so no room for five nodes. In ticks of 10 it has, and the zones
+from 200 to 400 in ticks of 100 has three values, and so no room for five nodes. In ticks of 1 it has, and the zones
 are about as many. The search tests that room itself, so a wrong choice only leaves a property unknown.
 """
 
@@ -17,18 +17,17 @@ from conclave.language.timeouts.waits import has_phases
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import AUTO, EXPLORER
 
-_PARTS = (1, 10, 100)
-"""Powers of ten keep the times of a counterexample short."""
+FINE_PARTS = 100
+"""As many as the search for near ties has (``checking/further/near_ties.py``), which then is not needed."""
 
 
 def with_tick_for_ties(request: Request, engine: str) -> Request:
     """Return the request with a finer tick if its zones need one. Suites and checkpoints record theirs."""
     model = request.model
-    parts = next((parts for parts in _PARTS if _has_room(model, parts)), 1)
-    if parts == 1 or not _may_divide_tick(request, engine):
+    if _has_room(model, 1) or not _has_room(model, FINE_PARTS) or not _may_divide_tick(request, engine):
         return request
     with suppress(ModelMistake, UsageError):  # a duration has only so many ticks
-        finer = request.about(copy_model(model, variant=replace(variant_of(model), tick_parts=parts)))
+        finer = request.about(copy_model(model, variant=replace(variant_of(model), tick_parts=FINE_PARTS)))
         return finer if time_method(finer).is_by_zones else request
     return request
 

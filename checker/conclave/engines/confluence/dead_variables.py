@@ -33,17 +33,19 @@ def dead_cells(
     steps: Sequence[AbstractStep],
     observed: Sequence[tuple[Bdd, Collection[int]]],
     excluded: Collection[int],
+    unread: Collection[int] = (),
 ) -> dict[int, DeadCell]:
     """Return the cells that are dead in some state.
 
     observed: everything besides steps that is asked of a state, each with the cells that it reads.
     excluded: cells that count as read in every state.
+    unread: cells on which no condition may depend.
     """
     dead = {}
     for cell, value in _resettable(variables):
         if cell in excluded:
             continue
-        states = _dead_states(variables, cell, steps, observed)
+        states = _dead_states(variables, cell, steps, observed, unread)
         if states.satisfiable():
             dead[cell] = DeadCell(states, value)
     return dead
@@ -66,10 +68,14 @@ def _resettable(variables: Variables) -> Iterator[tuple[int, int]]:
 
 
 def _dead_states(
-    variables: Variables, cell: int, steps: Sequence[AbstractStep], observed: Sequence[tuple[Bdd, Collection[int]]]
+    variables: Variables,
+    cell: int,
+    steps: Sequence[AbstractStep],
+    observed: Sequence[tuple[Bdd, Collection[int]]],
+    unread: Collection[int],
 ) -> Bdd:
     """Return the greatest set of local states in which the cell affects nothing but itself, and that only if dead."""
-    key = {*variables.scalars[variables.owner[cell]], *variables.scalars[SHARED]} - {cell}
+    key = {*variables.scalars[variables.owner[cell]], *variables.scalars[SHARED]} - {cell, *unread}
     hidden = variables.all_but(bit for other in key for bit in variables.of(other))
     own_bits = variables.conjunction(variables.of(cell))
     dead = variables.true

@@ -1,5 +1,7 @@
 """The resets of dead cells as expressions, so that a symmetry can be proved to commute with them."""
 
+from collections.abc import Iterable, Mapping
+
 from conclave.engines.search.symmetry.renaming import Cells
 from conclave.language.data.types import ScalarLeaf
 from conclave.semantics.transitions.expr import Expr, Terms
@@ -8,11 +10,14 @@ from conclave.semantics.transitions.system import Condition, TransitionSystem
 
 def after_resets(terms: Terms, system: TransitionSystem, cells: Cells) -> Cells:
     """Return the value of each cell that has a reset, once all that are dead in the state ``cells`` are reset."""
-    if system.reduction is None:
-        return {}
+    return {} if system.reduction is None else reset_values(terms, system, system.reduction.resets, cells)
 
+
+def reset_values(
+    terms: Terms, system: TransitionSystem, resets: Iterable[tuple[Condition, Mapping[int, int]]], cells: Cells
+) -> Cells:
     after: Cells = {}
-    for condition, values in system.reduction.resets:
+    for condition, values in resets:
         is_dead = _holds(terms, system, condition, cells)
         for number, value in values.items():
             constant = terms.bool(bool(value)) if system.cells[number].is_bool else terms.int(int(value))

@@ -1,0 +1,51 @@
+"""Decides whether a search of zones forgets its dead variables (``engines/zones/resets.py``)."""
+
+from collections.abc import Iterator
+from contextlib import suppress
+
+from conclave.base.deadline import OutOfTime, under_deadline
+from conclave.base.thresholds import threshold
+from conclave.base.work import Allowance, spending
+from conclave.checking.engine import has_bdd_library
+from conclave.engines.search.symmetry.renaming import cells_of
+from conclave.engines.search.symmetry.resets import reset_values
+from conclave.engines.zones.resets import Resets
+from conclave.engines.zones.space import ZoneSpace
+from conclave.semantics.requests.request import Request
+from conclave.semantics.transitions.system import TransitionSystem
+
+DEAD_VARIABLES = "the analysis of dead variables"
+_MAX_WORK = 0.3
+"""Five nodes of Raft need half of this. Messages that carry lists need ten times as much, and then fail."""
+_CHANGED_SHARE = 0.02
+"""A model that clears its variables itself should not pay for a new beginning of its search."""
+_SAMPLE = 10_000
+
+
+def find_dead_variables(request: Request, control: TransitionSystem) -> Resets:
+    """Return the resets that keep all predicates compiled so far; none if their proof is too much work."""
+    if not has_bdd_library():
+        return ()
+    from conclave.engines.bdd.forking import iterate_apart
+    from conclave.engines.bdd.variables import Unsupported
+    from conclave.engines.confluence.control_resets import find_resets
+
+    def attempt() -> Iterator[Resets]:
+        allowance = Allowance(_MAX_WORK, DEAD_VARIABLES)
+        found: Resets = ()
+        with spending(allowance) as deadline, suppress(OutOfTime, Unsupported, MemoryError), under_deadline(deadline):
+            found = find_resets(control, request.memory)
+        yield found
+
+    (resets,) = iterate_apart(DEAD_VARIABLES, attempt())
+    return resets
+
+
+def are_worthwhile(resets: Resets, space: ZoneSpace) -> bool:
+    """Return whether the resets change enough of the locations so far. Few are merged before the search is deep."""
+    system = space.system
+    terms = system.terms
+    cells = cells_of(terms, system)
+    changes = (terms.not_(terms.eq(cells[cell], new)) for cell, new in reset_values(terms, system, resets, cells).items())
+    (is_changed,) = space.evaluate([terms.or_(*changes)], space.locations[-_SAMPLE:])
+    return bool(is_changed.mean() >= threshold(_CHANGED_SHARE, low=0.0))
