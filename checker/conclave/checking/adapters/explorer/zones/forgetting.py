@@ -9,10 +9,12 @@ from conclave.base.work import Allowance, spending
 from conclave.checking.engine import has_bdd_library
 from conclave.engines.search.symmetry.renaming import cells_of
 from conclave.engines.search.symmetry.resets import reset_values
+from conclave.engines.zones.clocks import owed_leader
 from conclave.engines.zones.resets import Resets
 from conclave.engines.zones.space import ZoneSpace
 from conclave.semantics.requests.request import Request
-from conclave.semantics.transitions.system import TransitionSystem
+from conclave.semantics.transitions.state_formulas import StateFormulas
+from conclave.semantics.transitions.system import Predicate, TransitionSystem
 
 DEAD_VARIABLES = "the analysis of dead variables"
 _MAX_WORK = 0.3
@@ -20,6 +22,12 @@ _MAX_WORK = 0.3
 _CHANGED_SHARE = 0.02
 """A model that clears its variables itself should not pay for a new beginning of its search."""
 _SAMPLE = 10_000
+
+
+def note_readers(control: TransitionSystem, questions: StateFormulas) -> None:
+    """Add the predicates about time to the ``later_predicates``, which the compiler does only for the model's own."""
+    outage = Predicate("a leader is owed", owed_leader(control), (), control.terms.false)
+    control.later_predicates += [one for one in (*questions.predicates.values(), outage) if one.python is None]
 
 
 def find_dead_variables(request: Request, control: TransitionSystem) -> Resets:
@@ -46,6 +54,7 @@ def are_worthwhile(resets: Resets, space: ZoneSpace) -> bool:
     system = space.system
     terms = system.terms
     cells = cells_of(terms, system)
-    changes = (terms.not_(terms.eq(cells[cell], new)) for cell, new in reset_values(terms, system, resets, cells).items())
+    after = reset_values(terms, system, resets, cells)
+    changes = (terms.not_(terms.eq(cells[cell], new)) for cell, new in after.items())
     (is_changed,) = space.evaluate([terms.or_(*changes)], space.locations[-_SAMPLE:])
     return bool(is_changed.mean() >= threshold(_CHANGED_SHARE, low=0.0))

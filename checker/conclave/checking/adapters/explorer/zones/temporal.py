@@ -97,8 +97,8 @@ class Conditions(StateFormulas):
 
 def compile_questions(
     system: TransitionSystem, temporal: Sequence[tuple[TemporalProperty, Formula]], is_settled: bool = False
-) -> None:
-    """Compile all predicates that a check will ask, since they decide which phases a timer has."""
+) -> Conditions:
+    """Compile all predicates that a check will ask. They decide the phases of a timer, and which variables are dead."""
     if is_settled:
         from conclave.engines.zones.settled import leader_conditions
 
@@ -111,6 +111,7 @@ def compile_questions(
             if (witness := prop.witness(system.model)) is not None:
                 for one in atoms_of(resolve_atoms(system.model, witness)).values():
                     conditions.of(one)
+    return conditions
 
 
 def _occasions(system: TransitionSystem) -> list[Callable[[Any], bool]]:
