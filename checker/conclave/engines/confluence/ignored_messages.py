@@ -54,6 +54,8 @@ _MAX_LISTED_MESSAGES = 1024
 """Of a larger type, every code counts as a message. That can cost a reduction, and listing it would cost time."""
 
 _Move = tuple[Bdd, Preimage]
+_SourcedStep = tuple[int | None, AbstractStep]
+"""A step with the link from which it receives."""
 
 
 def only_handlers_see_messages(system: TransitionSystem, clock: Timing) -> bool:
@@ -89,7 +91,7 @@ def find_ignored(
 
     Raises ``Unsupported``, and ``MemoryError`` for too large BDDs.
     """
-    proof = _Proof(system, clock, memory)
+    proof = MessageProof(system, [*without_deadlines(system, clock)], memory)
     yield from proof.translate_steps()
     obsolete = {}
     for link in links_of(system):
@@ -114,16 +116,15 @@ def _can_put_off(system: TransitionSystem, clock: Timing) -> bool:
     return is_short and clock.latency == 0 and model.parameters[SLOW_LINKS] in (0, 1)
 
 
-class _Proof:
+class MessageProof:
     """The steps as BDDs. The message in question has the variables of its link's head, wherever it is."""
 
-    def __init__(self, system: TransitionSystem, clock: Timing, memory: int) -> None:
+    def __init__(self, system: TransitionSystem, instances: Sequence[Instance], memory: int) -> None:
         self._system = system
-        self._instances = list(_without_deadlines(system, clock))
+        self._instances = instances
         self.variables = Variables(system, self._instances, memory)
         self._abstraction = Abstraction(self.variables, open_links=())
-        self._steps: list[tuple[int | None, AbstractStep]] = []
-        """Each with the link from which it receives."""
+        self._steps: list[_SourcedStep] = []
         self._shifts: list[AbstractStep] = []
         self._is_message = {link: self._valid_codes(link) for link in self.variables.links}
         self._projections: dict[tuple[AbstractStep, frozenset[int], Bdd], _Move] = {}
@@ -144,13 +145,12 @@ class _Proof:
         handlers = self._handlers(link)
         is_accepted = reduce(or_, (step.succeeds | step.fails for step in handlers), self._is_cut_off(link))
 
-        touched = {cell for step in handlers for cell in step.reads | step.writes}
-        local = touched & variables.bits.keys() - variables.links.keys()
+        local = self._local_cells(link)
         local_bits = [bit for cell in local for bit in variables.of(cell)]
         is_possible = self._is_message[link] & variables.links[link].has_head
         in_range = variables.conjunction(map(self._abstraction.is_in_range, local))
         steps: list[_Move] = []
-        for move in self._moves(link, local, in_range):
+        for move in self._moves(link, local, in_range, self._steps):
             steps += [move] if move else []
             yield None
 
@@ -214,6 +214,10 @@ class _Proof:
     def _handlers(self, link: int) -> list[AbstractStep]:
         return [step for source, step in self._steps if source == link]
 
+    def _local_cells(self, link: int) -> set[int]:
+        touched = {cell for step in self._handlers(link) for cell in step.reads | step.writes}
+        return touched & self.variables.bits.keys() - self.variables.links.keys()
+
     def _is_cut_off(self, link: int) -> Bdd:
         conditions = (step.condition for step in self._system.cut_off if step.block.queue == link)
         return reduce(or_, map(self._abstraction.truth, conditions), self.variables.false)
@@ -237,12 +241,14 @@ class _Proof:
         matters = variables.links[link].has_head & (has_effect | ~is_taken)
         return self._is_message[link] & ~matters.exists(hidden)
 
-    def _moves(self, link: int, local: set[int], in_range: Bdd) -> Iterator[_Move | None]:
+    def _moves(
+        self, link: int, local: set[int], in_range: Bdd, steps: Sequence[_SourcedStep]
+    ) -> Iterator[_Move | None]:
         """Yield what the steps that leave the message in transit do to the ``local`` cells, and None for a pause."""
         variables = self.variables
         # A step that receives from this link takes another message.
         aside = variables.assignment({link: variables.of(link, SECOND)})
-        for source, step in self._steps:
+        for source, step in steps:
             written = local & step.scalars.keys()
             if not written:
                 continue
@@ -287,7 +293,7 @@ class _Proof:
         return shift.succeeds & is_possible, self.variables.assignment({**shift.scalars, link: bits})
 
 
-def _without_deadlines(system: TransitionSystem, clock: Timing) -> Iterator[Instance]:
+def without_deadlines(system: TransitionSystem, clock: Timing) -> Iterator[Instance]:
     """Yield the steps as if time could always pass, since its guard reads the whole state.
 
     The ages of messages and the stalls are left out. So is the count for ``leader_within``, which any step may reset:

@@ -18,20 +18,23 @@ def reset_values(
 ) -> Cells:
     after: Cells = {}
     for condition, values in resets:
-        is_dead = _holds(terms, system, condition, cells)
+        is_dead = as_expr(terms, system, condition, cells)
         for number, value in values.items():
             constant = terms.bool(bool(value)) if system.cells[number].is_bool else terms.int(int(value))
             after[number] = terms.ite(is_dead, constant, cells[number])
     return after
 
 
-def _holds(terms: Terms, system: TransitionSystem, condition: Condition, cells: Cells) -> Expr:
+def as_expr(terms: Terms, system: TransitionSystem, condition: Condition, cells: Cells) -> Expr:
+    """Return a condition on scalars and on the heads of links that are not empty."""
     # A decision refers to its children by their index. The two leaves come first, and the root is last.
     nodes = [terms.false, terms.true]
     for decision in condition:
         leaf = system.cells[decision.cell].leaf
-        assert isinstance(leaf, ScalarLeaf), "whether a cell is dead depends on scalars alone"
-        offset = terms.sub(terms.number(cells[decision.cell]), terms.int(leaf.low))
+        if isinstance(leaf, ScalarLeaf):
+            offset = terms.sub(terms.number(cells[decision.cell]), terms.int(leaf.low))
+        else:
+            offset = terms.item(cells[decision.cell], terms.int(0))
         is_set = terms.truth(terms.extract(offset, decision.bit, 1))
         nodes.append(terms.ite(is_set, nodes[decision.if_set], nodes[decision.if_clear]))
     return nodes[-1]

@@ -23,11 +23,13 @@ All else stays open, and so does every claim that something never happens, other
 from collections.abc import Callable
 from functools import partial
 
-from conclave.base.stopwatch import AUDIT, activity
+from conclave.base.stopwatch import AUDIT, REDUCTIONS, activity
 from conclave.checking.adapters.explorer.zones.ahead import PiecesAhead
 from conclave.checking.adapters.explorer.zones.findings import AUDITS, ZoneFindings
 from conclave.checking.adapters.explorer.zones.hulls import HullFindings
+from conclave.checking.adapters.explorer.zones.proof_budget import prove_with_diagrams
 from conclave.checking.adapters.explorer.zones.temporal import Conditions
+from conclave.checking.engine import has_bdd_library
 from conclave.deciding import budgets
 from conclave.deciding.asking.ahead import JobsAhead
 from conclave.deciding.time_method import needs_eager_steps
@@ -46,6 +48,7 @@ from conclave.semantics.traces.starved_timeouts import NO_STARVED_TIMEOUT
 from conclave.specs import election
 from conclave.specs.operation import leader_within
 
+_REFRESHING_WORK = 0.5
 _KEPT = (
     election.uniqueness,
     election.termination,
@@ -67,6 +70,7 @@ class EagerFindings(HullFindings):
         search = ZoneSearch(space, approximation=Approximation.HULLS, eager=EagerSteps(space, locality))
         super().__init__(request, model, conditions, exact, search)
         self._locality = locality
+        self._has_tried_refreshing = False
 
     @property
     def is_promising(self) -> bool:
@@ -101,6 +105,24 @@ class EagerFindings(HullFindings):
             return
         if self.is_over and self.search.approximation is Approximation.HULLS and self._may_prove_more():
             self.begin_without_hulls()
+        elif not self.is_over and self._is_costly and not self._has_tried_refreshing:
+            self.begin_with_refreshing()
+
+    def begin_with_refreshing(self) -> bool:
+        """Begin again with only the refreshing deliveries, which need no lookahead. Return whether there are any."""
+        self._has_tried_refreshing = True
+        automaton = self._space.automaton
+        if automaton.timing.latency or not has_bdd_library():
+            return False
+        from conclave.engines.confluence.refreshing_messages import find_refreshing
+
+        proof = partial(find_refreshing, automaton.control, self._request.memory)
+        with activity(REDUCTIONS):
+            refreshing = prove_with_diagrams("the proof of refreshing messages", _REFRESHING_WORK, proof)
+        if refreshing:
+            eager = EagerSteps(self._space, self._locality, refreshing)
+            self._begin(ZoneSearch(self._space, approximation=self.search.approximation, eager=eager))
+        return bool(refreshing)
 
     def begin_without_hulls(self) -> None:
         self.is_over = False

@@ -1,11 +1,9 @@
 """Decides whether a search of zones forgets its dead variables (``engines/zones/resets.py``)."""
 
-from collections.abc import Iterator
-from contextlib import suppress
+from functools import partial
 
-from conclave.base.deadline import OutOfTime, under_deadline
 from conclave.base.thresholds import threshold
-from conclave.base.work import Allowance, spending
+from conclave.checking.adapters.explorer.zones.proof_budget import prove_with_diagrams
 from conclave.checking.engine import has_bdd_library
 from conclave.engines.search.symmetry.renaming import cells_of
 from conclave.engines.search.symmetry.resets import reset_values
@@ -34,19 +32,9 @@ def find_dead_variables(request: Request, control: TransitionSystem) -> Resets:
     """Return the resets that keep all predicates compiled so far; none if their proof is too much work."""
     if not has_bdd_library():
         return ()
-    from conclave.engines.bdd.forking import iterate_apart
-    from conclave.engines.bdd.variables import Unsupported
     from conclave.engines.confluence.control_resets import find_resets
 
-    def attempt() -> Iterator[Resets]:
-        allowance = Allowance(_MAX_WORK, DEAD_VARIABLES)
-        found: Resets = ()
-        with spending(allowance) as deadline, suppress(OutOfTime, Unsupported, MemoryError), under_deadline(deadline):
-            found = find_resets(control, request.memory)
-        yield found
-
-    (resets,) = iterate_apart(DEAD_VARIABLES, attempt())
-    return resets
+    return prove_with_diagrams(DEAD_VARIABLES, _MAX_WORK, partial(find_resets, control, request.memory)) or ()
 
 
 def are_worthwhile(resets: Resets, space: ZoneSpace) -> bool:

@@ -5,10 +5,11 @@ obsolete messages goes on in turns. That of symmetry cannot pause, so it is trie
 """
 
 from collections import Counter
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
+from contextlib import suppress
 from math import inf
 
-from conclave.base.deadline import OutOfTime, interruptible
+from conclave.base.deadline import OutOfTime, interruptible, under_deadline
 from conclave.base.work import Allowance, Tally, Unit, spending, tallying
 from conclave.checking.zone_checkpoint import active_checkpoint
 from conclave.semantics.requests.request import Request
@@ -86,3 +87,19 @@ def attempt[T](limit: float, prove: Callable[[], T]) -> tuple[T | None, float]:
         if not allowance.is_spent():
             raise
     return None, allowance.spent
+
+
+def prove_with_diagrams[T](name: str, limit: float, prove: Callable[[], T]) -> T | None:
+    """Return the result of a short proof that needs OxiDD, or None if it fails or needs more work than ``limit``."""
+    from conclave.engines.bdd.forking import iterate_apart
+    from conclave.engines.bdd.variables import Unsupported
+
+    def result() -> Iterator[T | None]:
+        found = None
+        with spending(Allowance(limit, name)) as deadline, suppress(OutOfTime, Unsupported, MemoryError):
+            with under_deadline(deadline):
+                found = prove()
+        yield found
+
+    (found,) = iterate_apart(name, result())
+    return found
