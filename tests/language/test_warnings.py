@@ -78,7 +78,8 @@ def test_python_gets_a_warning_with_the_line():
 
 
 def test_pytest_lists_it_for_a_suite(pytester, tmp_path):
-    result = pytester.runpytest_inprocess(str(tmp_path / "doubtful.toml"), "-p", "no:cacheprovider")
+    quiet = "-W", "ignore::pytest.PytestAssertRewriteWarning"  # about plugins that this process has imported
+    result = pytester.runpytest_inprocess(str(tmp_path / "doubtful.toml"), "-p", "no:cacheprovider", *quiet)
     result.assert_outcomes(passed=2, warnings=2)
     result.stdout.fnmatch_lines(["*doubtful.py:7: ConclaveWarning: x is doubtful; think twice"])
 

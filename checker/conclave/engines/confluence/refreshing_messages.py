@@ -50,51 +50,61 @@ class _RefreshProof(MessageProof):
 
     def fill(self, found: dict[int, tuple[Condition, list[int]]]) -> Iterator[None]:
         yield from self.translate_steps()
-        for link in self.variables.links:
-            if restarts := self._restarts(link):
-                condition = yield from self._refreshing(link, restarts)
-                if condition.satisfiable():
-                    found[link] = self.variables.decisions(condition), [*restarts]
-
-    def _restarts(self, link: int) -> dict[int, Expr]:
-        """Return by its mark when the handler of a link restarts a timer, or nothing if the link does not qualify."""
         system = self._system
-        terms = system.terms
-        handlers = [step for step in self._whole if system.block_of(step.label).queue == link]
-        if len(handlers) != 1:  # a search takes only one of them (``RivalHandlers``)
-            return {}
-        marks = {cell: new for cell, new in handlers[0].updates.items() if cell in self._timers}
-        for timer in map(self._timers.__getitem__, marks):
-            # A duration that reads the state depends on the order (``ReadsItsDuration``), and one of 0 ends at once.
-            # A tie has a clock of its own.
-            if timer.duration is None or not timer.duration.shortest or timer.timeout.can_tie:
-                return {}
-        settled = dict.fromkeys(self._timers, terms.int(KEPT))
-        after = {cell: substitute(terms, new, settled, {}) for cell, new in marks.items()}
-        return {cell: terms.not_(terms.eq(new, settled[cell])) for cell, new in after.items()}
+        for link in self.variables.links:
+            handlers = [step for step in self._whole if system.block_of(step.label).queue == link]
+            if len(handlers) == 1:  # a search takes only one of them (``RivalHandlers``)
+                condition, marks = yield from self._refreshing(link, self._restarts(handlers[0]))
+                if condition.satisfiable():
+                    found[link] = self.variables.decisions(condition), marks
 
-    def _refreshing(self, link: int, restarts: Mapping[int, Expr]) -> Generator[None, None, Bdd]:
+    def _restarts(self, handler: Instance) -> dict[int, Expr]:
+        """Return for the mark of each timer when the handler restarts it."""
+        terms = self._system.terms
+        kept = terms.int(KEPT)
+        settled = dict.fromkeys(self._timers, kept)
+        marks = {cell: substitute(terms, new, settled, {}) for cell, new in handler.updates.items() if cell in settled}
+        return {cell: terms.not_(terms.eq(new, kept)) for cell, new in marks.items()}
+
+    def _refreshing(self, link: int, restarts: Mapping[int, Expr]) -> Generator[None, None, tuple[Bdd, list[int]]]:
         variables = self.variables
         variables.begin_task()
         local = self._local_cells(link) | cells_in(restarts.values()) & variables.bits.keys() - variables.links.keys()
         in_range = variables.conjunction(map(self._abstraction.is_in_range, local))
+        tests = {mark: self._abstraction.truth(test) for mark, test in restarts.items()}
+        hidden = variables.all_but(bit for cell in (*local, link) for bit in variables.of(cell))
+
+        def possibly(test: Bdd) -> Bdd:
+            return (variables.links[link].has_head & test).exists(hidden)
+
+        condition = in_range & self._changes_nothing(link, {}, hidden)
+        for mark in tests:
+            if not self._is_plain(mark):
+                condition &= ~possibly(tests[mark])
+        marks = [mark for mark, test in tests.items() if (condition & possibly(test)).satisfiable()]
+        if not marks:  # for speed
+            return variables.false, marks
         steps = zip(self._steps, self._whole, strict=True)
-        others = [step for step, whole in steps if not self._expires(whole, [*restarts])]
+        others = [step for step, whole in steps if not self._expires(whole, marks)]
         moves = [move for move in self._moves(link, local, in_range, others) if move]
         moves += (self._shift_with_message(shift, link) for shift in self._shifts)
 
-        tests = [*map(self._abstraction.truth, restarts.values())]
-        hidden = variables.all_but(bit for cell in (*local, link) for bit in variables.of(cell))
-        has_head = variables.links[link].has_head
-        condition = in_range & self._changes_nothing(link, {}, hidden)
         while True:
-            previous = condition
-            for test in tests:  # (``RestartsInOneRole``)
-                always, never = (condition & ~(has_head & side).exists(hidden) for side in (~test, test))
-                condition = yield from self._greatest_stable(always, moves, hidden)
-                condition |= yield from self._greatest_stable(never, moves, hidden)
+            previous = condition = yield from self._greatest_stable(condition, moves, hidden)
+            for mark in marks:  # (``RestartsInOneRole``)
+                always = yield from self._greatest_stable(condition & ~possibly(~tests[mark]), moves, hidden)
+                never = yield from self._greatest_stable(condition & ~possibly(tests[mark]), moves, hidden)
+                condition = always | never
             if condition == previous:
-                return condition
+                return condition, marks
+
+    def _is_plain(self, mark: int) -> bool:
+        """A duration that reads the state depends on the order (``ReadsItsDuration``), and one of 0 ends at once.
+
+        A tie has a clock of its own.
+        """
+        timer = self._timers[mark]
+        return timer.duration is not None and timer.duration.shortest > 0 and not timer.timeout.can_tie
 
     def _expires(self, step: Instance, marks: Sequence[int]) -> bool:
         """An early timeout needs no clock, so it is a step like any other."""

@@ -48,7 +48,7 @@ from conclave.semantics.traces.starved_timeouts import NO_STARVED_TIMEOUT
 from conclave.specs import election
 from conclave.specs.operation import leader_within
 
-_REFRESHING_WORK = 0.5
+_REFRESHING_WORK = 1.0
 _KEPT = (
     election.uniqueness,
     election.termination,

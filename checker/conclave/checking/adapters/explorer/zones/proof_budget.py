@@ -96,9 +96,9 @@ def prove_with_diagrams[T](name: str, limit: float, prove: Callable[[], T]) -> T
 
     def result() -> Iterator[T | None]:
         found = None
-        with spending(Allowance(limit, name)) as deadline, suppress(OutOfTime, Unsupported, MemoryError):
-            with under_deadline(deadline):
-                found = prove()
+        allowance = Allowance(limit, name)
+        with spending(allowance) as deadline, suppress(OutOfTime, Unsupported, MemoryError), under_deadline(deadline):
+            found = prove()
         yield found
 
     (found,) = iterate_apart(name, result())
