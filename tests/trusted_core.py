@@ -95,7 +95,9 @@ DOORS = {
         "find_pump fullest_slot PumpingResult Climb LARGE_INT SHORT_CLIMB MAX_VALUE", _SIZES
     ),
     "refuting/growth/timed_growth.py": Door("find_timed_growth", _SIZES),
-    "diagnosing/hints/growth_text.py": Door("describe_growth describe_largest with_advice", _WORDS),
+    "diagnosing/hints/growth_text.py": Door(
+        "describe_growth describe_largest describe_preparation with_advice", _WORDS
+    ),
     "diagnosing/hints/lints.py": Door("lint_model reading_notes", _WORDS),
     "diagnosing/hints/recovery.py": Door("recovery_notes", _WORDS),
     "diagnosing/hints/replaced_faults.py": Door("faults_without_super", _WORDS),

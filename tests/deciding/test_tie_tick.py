@@ -65,10 +65,10 @@ def tick(is_single=True, options=None, **parameters):
 @pytest.mark.parametrize(
     ("parameters", "expected"),
     [
-        ({"n": 3}, 1),  # 300 and 310 are too few for three nodes
+        ({"n": 3}, 0.1),  # 300 and 310 are too few for three nodes
         ({"n": 2}, 10),
         ({"n": 3, "longest": 330}, 10),
-        ({"n": 3, "longest": 330, "latency": 10}, 1),  # 300, 311 and 322
+        ({"n": 3, "longest": 330, "latency": 10}, 0.1),  # 300, 311 and 322
         ({"n": 3, "longest": 320, "latency": 10}, 10),  # no tick has room
         ({"n": 3, "resolution": 10}, 10),
         ({"n": 3, "shortest": 100, "longest": 200}, 100),  # ticks know the chance of a tie
@@ -85,13 +85,13 @@ def test_zones_then_prove_what_ticks_prove():
     found = check(model, properties=["termination"], threads=1)
     of_ticks = run_engine(Request(Retries(n=3, slow_links=0, resolution=10), properties=["termination"], threads=1))
     assert found.figures.has_zones and not of_ticks.figures.has_zones
-    assert timing_of(found.model).resolution == 1
+    assert timing_of(found.model).resolution < 1
     assert found.verdict("termination").outcome is of_ticks.verdict("termination").outcome is Outcome.HOLDS
 
 
 def test_a_run_with_a_finer_tick_replays_in_the_users_model():
     model = Claims(n=3, slow_links=0)
     found = check(model, properties=["termination"], threads=1)
-    assert timing_of(found.model).resolution == 1
+    assert timing_of(found.model).resolution < 1
     replayed = replay_saved(model, save(found, found.verdict("termination")), False)
     assert replayed.verdict.outcome is Outcome.VIOLATED

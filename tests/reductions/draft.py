@@ -21,7 +21,11 @@ _TERMS = {
 
 @dataclass(frozen=True)
 class Shape:
-    """What a reduction needs of a draft. ``invariants``: how many it gets at most."""
+    """What a reduction needs of a draft. ``invariants``: how many it gets at most.
+
+    has_tally: a candidate counts its answers, and leaves the count behind.
+    has_detector: heartbeats also go to a failure detector, on links of their own.
+    """
 
     n: int = 3
     is_timed: bool = True
@@ -30,6 +34,8 @@ class Shape:
     slow_links: int = 0
     terms: str = "none"
     invariants: int = 12
+    has_tally: bool = False
+    has_detector: bool = False
 
 
 @dataclass
@@ -74,6 +80,10 @@ class Draft:
         self._add_timeouts()
         self._add_handlers()
         self._add_observers()
+        if shape.has_tally:
+            self._add_tally()
+        if shape.has_detector:
+            self._add_detector()
 
     # What features use.
 
@@ -213,6 +223,22 @@ class Draft:
 
         self.define("", "tell_all(self, i, kind)", "for j in self.Node:\n    if j != i:\n        self.tell(i, j, kind)")
         self.define("", "tell(self, i, j, kind)", "self.net.send(i, j, self.Message(kind=kind, term=self.term[i]))")
+
+    def _add_tally(self) -> None:
+        self.declare("tally", f"Map({NODE}, {'int' if self.terms == 'int' else 'Range(3)'})")
+        self.methods["stand"].lines.append("self.tally[i] = 1")
+        counts = f"if self.mode[i] == 1 and self.tally[i] < 2:\n    self.tally[i] += 1\n    {self.change()}"
+        self.methods[self.rng.choice(HANDLERS)].lines.append(counts)
+
+    def _add_detector(self) -> None:
+        rng = self.rng
+        self.declare("pings", f"Network({NODE}, carries=None)")
+        self.declare("suspects", f"Map({NODE}, bool)")
+        self.methods["beat"].lines.append("for j in self.Node:\n    if j != i:\n        self.pings.send(i, j, None)")
+        restart = rng.choice(["", "", f"if {self.condition()}:\n    "]) + "restart_timer(self.suspect, i)"
+        self.define("receive(pings)", "on_ping(self, i, sender, message)", "self.suspects[i] = False", restart)
+        lines = "when(not self.suspects[i])", "self.suspects[i] = True", self.change()
+        self.define(f"timeout(i={NODE}, after={self.period + rng.randint(0, 2)})", "suspect(self, i)", *lines)
 
     def _add_observers(self) -> None:
         """A reduction that loses a run mostly loses some values of a node, or of a pair of nodes."""

@@ -112,6 +112,27 @@ def eager_steps(source: str, rng: Random, shape: Shape) -> bool:
     return has_reordered
 
 
+def refreshing_deliveries(source: str, rng: Random, shape: Shape) -> bool:
+    has_reordered = False
+    with _low_thresholds(shape.is_symmetric):
+        for check in _checks_of_zones(load_class(source)(), is_symmetric=shape.is_symmetric)[1]:
+            eager = check._locality and EagerFindings(*_arguments_of_hulls(check), check._locality)
+            if eager and eager.begin_with_refreshing():
+                has_reordered |= _to_its_end(eager, check) and eager.search.fields.eager_zones > 0
+                if eager.runs is not None and eager.runs.zones.search is eager.search:
+                    compare_quiet_moments(eager, check.exact, check._locality, shape.is_symmetric)
+    return has_reordered
+
+
+def dead_variables(source: str, rng: Random, shape: Shape) -> bool:
+    model = load_class(source)()
+    drops_messages = rng.random() < 0.5
+    with _low_thresholds():
+        reduced, checks = _checks_of_zones(model, is_symmetric=True, zones_may_drop_messages=drops_messages)
+    compared = compare_verdicts(reduced.verdicts, _check(model).verdicts)
+    return bool(compared) and any(check._automaton.resets for check in checks)
+
+
 def _may_take_ticks(model, rng: Random) -> dict[str, bool]:
     return {"prefers_zones": has_instants(model) or rng.random() < 0.7}
 
@@ -192,6 +213,7 @@ class Reduction:
 _TRIO = Shape()
 _PAIR = Shape(n=2, terms="ladder")
 _SLOW_PAIR = Shape(n=2, latencies=(2, 3))
+_TALLY = replace(_PAIR, has_tally=True)
 _UNTIMED = Shape(is_timed=False, terms="ladder", invariants=1)
 
 
@@ -203,6 +225,10 @@ REDUCTIONS = {
     one.compare.__name__: one
     for one in (
         Reduction(eager_steps, (_TRIO, _TRIO, _TRIO, *_symmetric(_TRIO))),
+        Reduction(refreshing_deliveries, (replace(_TRIO, latencies=(0,), has_detector=True),)),
+        Reduction(
+            dead_variables, (_TALLY, replace(_TALLY, terms="int"), replace(_TALLY, slow_links=1), *_symmetric(_TALLY))
+        ),
         Reduction(hulls, (_SLOW_PAIR, replace(_SLOW_PAIR, slow_links=1), *_symmetric(_SLOW_PAIR))),
         Reduction(folded_links, (Shape(n=2, slow_links=1),)),
         Reduction(ignored_messages, (_PAIR, replace(_PAIR, slow_links=1), *_symmetric(_PAIR))),

@@ -198,10 +198,10 @@ def run(args: argparse.Namespace) -> int:
 
         status = _check_and_print(args, limits, results.append, times)
     if args.plan:
-        from conclave.command.show_plan import marks_table, plan_table
+        from conclave.command.show_plan import marks_table, plan_table, reductions_table
 
-        table = plan_table(*times())
-        print("\n" + "\n\n".join([table, *map(marks_table, results)]), file=sys.stderr if args.json else sys.stdout)
+        tables = plan_table(*times()), reductions_table(entries), *map(marks_table, results)
+        print("\n" + "\n\n".join(filter(None, tables)), file=sys.stderr if args.json else sys.stdout)
     return status
 
 

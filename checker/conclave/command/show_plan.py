@@ -1,4 +1,4 @@
-"""The tables of ``conclave run --plan``: one of the searches and the time, and one of the marks that they have set."""
+"""The tables of ``conclave run --plan``: the searches and the time, their reductions, and the marks they have set."""
 
 from collections.abc import Mapping, Sequence
 
@@ -20,6 +20,12 @@ def plan_table(entries: Sequence[PlanEntry], activities: Mapping[str, float], to
     if any(entry.is_in_worker for entry in entries):
         lines.append(f"{_IN_WORKER} in a worker, so its time overlaps that of other rows")
     return "\n".join(lines)
+
+
+def reductions_table(entries: Sequence[PlanEntry]) -> str:
+    """Return what the last search of zones for the user's question has used, and why not the rest; "" without one."""
+    asked = [entry.reductions for entry in entries if entry.question == "as given" and entry.reductions]
+    return "\n".join(_align([("reduction", "as given"), *asked[-1].items()], "<<")) if asked else ""
 
 
 def marks_table(result: Run) -> str:

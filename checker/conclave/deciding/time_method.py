@@ -213,9 +213,9 @@ def needs_eager_steps(request: Request) -> bool:
     model = request.model
     if not request.policy.may_use_hulls or not has_leaders(model) or len(model.Node) < _NODES_FOR_EAGER_STEPS:
         return False
-    from conclave.engines.zones.locality import may_be_local
+    from conclave.engines.zones.locality import obstacle_to_locality
 
-    return may_be_local(model)
+    return not obstacle_to_locality(model)
 
 
 def _fallback(request: Request) -> Fallback:

@@ -50,11 +50,16 @@ class Searches:
         exact.decide(PiecesAhead("audit", partial(random_walk, exact.search, self._model)), JobsAhead())
         return exact
 
-    def eager(self, has_hulls=True):
-        """Return the findings with eager steps. Their ``verdicts`` lack what they leave open."""
+    def eager(self, has_hulls=True, only_refreshes=False):
+        """Return the findings with eager steps. Their ``verdicts`` lack what they leave open.
+
+        With ``only_refreshes``, return None if no delivery is refreshing.
+        """
         eager = EagerFindings(self._request, self._model, self._conditions, self._findings(), self.locality)
         if not has_hulls:
             eager.begin_without_hulls()
+        if only_refreshes and not eager.begin_with_refreshing():
+            return None
         while not eager.is_over and eager.search.seconds < 2:
             eager.advance(None, JobsAhead())
         return eager

@@ -104,12 +104,12 @@ def _is_sound(request: Request) -> bool:
     # Neither is the search with competing candidates, of which a note would then claim too much.
     if asks_about_competition(request):
         return False
-    # ``can_fold`` reads the compiled steps, and those of actors and programs are tables that are still to be filled.
+    # Folding reads the compiled steps, and those of actors and programs are tables that are still to be filled.
     return Traits.of(request.model).has_editable_rules
 
 
 def _may_succeed(model: Model) -> bool:
-    """Return False if ``can_fold`` is sure to refuse the model. This only saves its compilation."""
+    """Return False if ``obstacle_to_folding`` is sure to refuse the model. This only saves its compilation."""
     timing = timing_of(model)
     has_numbers = is_saturated(model) or model.counting
     has_one_stall = model.parameters[SLOW_LINKS] == 1 and not timing.pauses

@@ -32,6 +32,7 @@ class PlanEntry:
     answer: str = ""
     is_in_worker: bool = False
     unit: str = "state"
+    reductions: dict[str, str] | None = None
 
 
 _LOG: ContextVar[list[PlanEntry]] = ContextVar("log")
@@ -97,6 +98,11 @@ def logged(engine: str, model: Model) -> Iterator[PlanEntry]:
 def note_abandoned(reason: str) -> None:
     if entry := _CURRENT.get():
         entry.answer = f"stopped, since {reason}"
+
+
+def note_reductions(describe: Callable[[], dict[str, str]]) -> None:
+    if (entry := _CURRENT.get()) and _LOG.get(None) is not None:
+        entry.reductions = describe()
 
 
 def note_marks(result: Run, question: str, marked: Iterable[Verdict] | None = None) -> Run:

@@ -4,13 +4,12 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from conclave.base.deadline import Cause, Deadline, GaveUp, OutOfTime
-from conclave.base.stopwatch import COMPILATION, REDUCTIONS, WAITING, seconds_in
 from conclave.deciding.asking.runner import stated_memory
 from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.semantics.requests.memory_limit import memory_remedy
 from conclave.semantics.requests.request import Request
-from conclave.semantics.results.reasons import TimeSpent, with_remedies
+from conclave.semantics.results.reasons import with_remedies
 from conclave.semantics.results.verdict import STOPPED_AT_ERROR, USE_EXPLORER, Run, Stop, Verdict, VerdictBuilder
 from conclave.semantics.traces.starved_timeouts import describe_starvation
 from conclave.semantics.traces.trace import Trace
@@ -23,8 +22,6 @@ STOPPED_AT_VIOLATION = Stop(
 )
 
 ONLY_ZONES_SETTLE = Stop(Cause.UNSUPPORTED, "only zones can begin at a settled cluster: leave --settled out")
-_LEAST_BLAMED_SECONDS = 3.0
-"""A shorter preparation is no reason why a model is hard to check."""
 
 
 def remedy_for(cause: Cause) -> str:
@@ -101,19 +98,6 @@ def failing_at(request: Request, engine: str, trace: Trace) -> Run:
     verdict = VerdictBuilder(engine, request.model).model_error(NO_MODEL_ERROR, trace.fault, trace)
     unknown = all_unknown(request, engine, STOPPED_AT_ERROR)
     return replace(unknown, verdicts=(verdict, *unknown.verdicts[1:]))
-
-
-def describe_preparation(request: Request) -> str:
-    """Return a clause, with its semicolon, if most of the time that has run out did not go into the last search."""
-    elapsed = request.deadline.elapsed
-    if not request.deadline.is_over or not request.question.is_single or request.question.is_follow_up:
-        return ""
-    outgrown = {"searches with sizes that were too small": request.tactics.history.outgrown_seconds}
-    for parts in (outgrown, {name: seconds_in(name) for name in (COMPILATION, REDUCTIONS, WAITING)}):
-        if sum(parts.values()) > max(elapsed / 2, _LEAST_BLAMED_SECONDS):
-            name = max(parts, key=parts.__getitem__)
-            return TimeSpent(f"; {min(parts[name] / elapsed, 1):.0%} of it went into {name}")
-    return ""
 
 
 def compilation_stopped(request: Request, engine: str, problem: GaveUp) -> Run:

@@ -14,8 +14,9 @@ from typing import TYPE_CHECKING
 
 from conclave import language
 from conclave.base.numerals import plural
+from conclave.base.stopwatch import COMPILATION, REDUCTIONS, WAITING, seconds_in
 from conclave.base.text import Text
-from conclave.deciding.asking.unknown import NO_STALLS, SMALLER, describe_preparation
+from conclave.deciding.asking.unknown import NO_STALLS, SMALLER
 from conclave.language.classes.bound_rules import Expiry
 from conclave.language.data.lifted_bounds import chosen_bounds
 from conclave.language.data.types import MapType
@@ -28,8 +29,9 @@ from conclave.language.timeouts.timing import timing_of
 from conclave.refuting.growth.pumping import Pump
 from conclave.semantics.interpreter.number_slots import number_slots
 from conclave.semantics.interpreter.subject import Traits
+from conclave.semantics.requests.request import Request
 from conclave.semantics.results.advisor import Advisor
-from conclave.semantics.results.reasons import HowToBound, detail, with_remedies
+from conclave.semantics.results.reasons import HowToBound, TimeSpent, detail, with_remedies
 from conclave.semantics.results.scope_text import belongs_to_environment
 from conclave.semantics.traces.shown_variables import ShownVariable, shown_variables
 from conclave.semantics.traces.trace_text import join_with_and, join_with_or
@@ -51,6 +53,8 @@ _MAX_LISTED_VARIABLES = 3
 _MAX_LISTED_STEPS = 8
 _LAST_STEPS = 6
 """Of a run that is too long to list, this many steps are named."""
+_LEAST_BLAMED_SECONDS = 3.0
+"""A shorter preparation is no reason why a model is hard to check."""
 
 
 def describe_growth(pump: Pump, model: Model) -> str:
@@ -198,3 +202,16 @@ def _describe_traffic(network: ShownVariable, states: Sequence[State]) -> str:
     if on_one_link >= _LONG_LINK:
         return f"{on_one_link} messages can pile up on one link of {network.name}"
     return f"{plural(in_all, 'message')} of {network.name} can be in transit at once"
+
+
+def describe_preparation(request: Request) -> str:
+    """Return a clause, with its semicolon, if most of the time that has run out did not go into the last search."""
+    elapsed = request.deadline.elapsed
+    if not request.deadline.is_over or not request.question.is_single or request.question.is_follow_up:
+        return ""
+    outgrown = {"searches with sizes that were too small": request.tactics.history.outgrown_seconds}
+    for parts in (outgrown, {name: seconds_in(name) for name in (COMPILATION, REDUCTIONS, WAITING)}):
+        if sum(parts.values()) > max(elapsed / 2, _LEAST_BLAMED_SECONDS):
+            name = max(parts, key=parts.__getitem__)
+            return TimeSpent(f"; {min(parts[name] / elapsed, 1):.0%} of it went into {name}")
+    return ""

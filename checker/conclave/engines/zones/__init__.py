@@ -46,6 +46,7 @@ The files:
 * Eager steps: ``locality.py`` divides the automaton among its nodes, and ``lookahead.py`` makes tables of that.
   ``kernels_effects.py`` takes a step of one node alone, ``kernels_lookahead.py`` has the rule, and
   ``kernels_eager.py`` has the edges. ``eager_audit.py`` tests the result.
+* Dead variables: ``resets.py`` clears them after each step.
 * A stall of any length: ``folding.py`` says how links fold, and ``kernels_folding.py`` does it.
 * Random runs with a single valuation, which only refute: ``kernels_runs.py`` takes them, and ``runs.py`` shrinks them.
   ``kernels_lassos.py`` and ``lassos.py`` do so for runs with a loop, on which ``run_formulas.py`` evaluates LTL.

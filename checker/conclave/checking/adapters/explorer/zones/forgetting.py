@@ -5,8 +5,10 @@ from functools import partial
 from conclave.base.thresholds import threshold
 from conclave.checking.adapters.explorer.zones.proof_budget import prove_with_diagrams
 from conclave.checking.engine import has_bdd_library
+from conclave.checking.zone_checkpoint import active_checkpoint
 from conclave.engines.search.symmetry.renaming import cells_of
 from conclave.engines.search.symmetry.resets import reset_values
+from conclave.engines.zones.automaton import Automaton
 from conclave.engines.zones.clocks import owed_leader
 from conclave.engines.zones.resets import Resets
 from conclave.engines.zones.space import ZoneSpace
@@ -20,6 +22,16 @@ _MAX_WORK = 0.3
 _CHANGED_SHARE = 0.02
 """A model that clears its variables itself should not pay for a new beginning of its search."""
 _SAMPLE = 10_000
+
+
+def obstacle_to_resets(request: Request, automaton: Automaton) -> str:
+    if request.options.get("no_symmetry"):
+        return "--no-symmetry asks for all states"
+    if active_checkpoint() is not None:  # it is found again by a hash of the steps, and stored ones have no resets
+        return "the check has a checkpoint"
+    if automaton.phases is not None:  # their diagrams are large, and the phases would have to be found again
+        return "the model has a Timer or an Instant"
+    return ""
 
 
 def note_readers(control: TransitionSystem, questions: StateFormulas) -> None:
