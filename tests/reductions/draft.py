@@ -233,11 +233,11 @@ class Draft:
     def _add_detector(self) -> None:
         rng = self.rng
         self.declare("pings", f"Network({NODE}, carries=None)")
-        self.declare("suspects", f"Map({NODE}, bool)")
+        self.declare("has_doubt", f"Map({NODE}, bool)")
         self.methods["beat"].lines.append("for j in self.Node:\n    if j != i:\n        self.pings.send(i, j, None)")
         restart = rng.choice(["", "", f"if {self.condition()}:\n    "]) + "restart_timer(self.suspect, i)"
-        self.define("receive(pings)", "on_ping(self, i, sender, message)", "self.suspects[i] = False", restart)
-        lines = "when(not self.suspects[i])", "self.suspects[i] = True", self.change()
+        self.define("receive(pings)", "on_ping(self, i, sender, message)", "self.has_doubt[i] = False", restart)
+        lines = "when(not self.has_doubt[i])", "self.has_doubt[i] = True", self.change()
         self.define(f"timeout(i={NODE}, after={self.period + rng.randint(0, 2)})", "suspect(self, i)", *lines)
 
     def _add_observers(self) -> None:

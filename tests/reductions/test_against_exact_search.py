@@ -30,7 +30,7 @@ _TURNED_OFF_BY = {
     "por": """any_order partial_sends instant wall_clocks drift_rate pauses random_duration timer_for_each_peer
         time_limit timer_of_no_process stall""",
 }
-_TURNED_OFF_BY["refreshing_deliveries"] = _TURNED_OFF_BY["eager_steps"]
+_TURNED_OFF_BY["refreshing_deliveries"] = f"{_TURNED_OFF_BY['eager_steps']} replaced_fault"
 _TURNED_OFF_BY["dead_variables"] = f"{_OWN_CLOCKS} {_NEEDS_TICKS}"
 TURNED_OFF_BY = {name: _TURNED_OFF_BY.get(name, "").split() for name in REDUCTIONS}
 """The features with which a reduction may never be at work. It has to agree all the same."""

@@ -2,7 +2,20 @@
 
 import pytest
 
-from conclave import Election, Map, Network, Param, Range, eventually, invariant, receive, temporal, timeout, when
+from conclave import (
+    Election,
+    Map,
+    Network,
+    Param,
+    Range,
+    eventually,
+    invariant,
+    receive,
+    restart_timer,
+    temporal,
+    timeout,
+    when,
+)
 from conclave.base.thresholds import LOW_THRESHOLDS
 from conclave.checking.adapters.explorer.zones.check import ZoneCheck
 from conclave.checking.run_engine import run_engine
@@ -96,6 +109,34 @@ class EitherFlag(Counts):
             self.leads[1] = True
 
 
+class RestartsIfLow(Counts):
+    """Right after ``usurp`` starts, its mark is that of a restart, so the count seems to have no effect."""
+
+    def on_close(self, i):
+        self.count[i] = 1
+
+    @receive(Counts.net)
+    def on_note(self, i, sender, message):
+        if self.count[i] == 0:
+            restart_timer(self.usurp, i)
+
+    @timeout(i=Node, after=3)
+    def usurp(self, i):
+        when(i == 0 and self.is_closed[i] and not self.leads[1])
+        self.leads[1] = True
+
+    @timeout(i=Node, after=12)
+    def send(self, i):
+        when(i == 1 and not self.has_sent[i])
+        self.has_sent[i] = True
+        self.net.send(i, 0, None)
+
+    @timeout(i=Node, after=14)
+    def resign(self, i):
+        when(i == 0 and self.leads[i])
+        self.leads[i] = False
+
+
 @pytest.fixture
 def searched(monkeypatch):
     """Return a function that gives the result of a check, and its first search of zones."""
@@ -131,6 +172,7 @@ def test_a_stale_count_is_forgotten(searched):
         (ReadByAFormula, "misses_a_note"),
         (ReadByADuration, "uniqueness"),
         (EitherFlag, "uniqueness"),
+        (RestartsIfLow, "uniqueness"),
     ],
 )
 def test_no_violation_is_lost(searched, model, name):
