@@ -89,6 +89,11 @@ def test_zones_then_prove_what_ticks_prove():
     assert found.verdict("termination").outcome is of_ticks.verdict("termination").outcome is Outcome.HOLDS
 
 
+def test_a_given_resolution_is_not_taken_for_a_finer_tick():
+    request = Request(Claims(n=3, slow_links=0, resolution=10), prefers_zones=True, is_single=True)
+    assert with_tick_for_ties(request, "auto") is request
+
+
 def test_a_run_with_a_finer_tick_replays_in_the_users_model():
     model = Claims(n=3, slow_links=0)
     found = check(model, properties=["termination"], threads=1)

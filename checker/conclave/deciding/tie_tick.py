@@ -12,6 +12,7 @@ from conclave.base.errors import ModelMistake, UsageError
 from conclave.deciding.time_method import Drift, time_method
 from conclave.language.data.variant import copy_model, variant_of
 from conclave.language.model import Model
+from conclave.language.timeouts.parameters import AUTOMATIC, RESOLUTION
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import has_phases
 from conclave.semantics.requests.request import Request
@@ -33,14 +34,14 @@ def with_tick_for_ties(request: Request, engine: str) -> Request:
 
 
 def _may_divide_tick(request: Request, engine: str) -> bool:
-    """A ``resolution=`` rules out zones, unless the request prefers them. Then the copy keeps that tick."""
     is_first = request.question.is_single and not request.question.is_follow_up
     if not is_first or engine not in (AUTO, EXPLORER) or request.options.get("checkpoint"):
         return False
     method = time_method(request)
     variant = variant_of(request.model)
+    is_open = variant.tick_parts == 1 and request.model.parameters[RESOLUTION] == AUTOMATIC
     has_exact_clocks = method.drift is Drift.AS_MODELED and variant.clocks is None
-    return method.is_by_zones and has_exact_clocks and not has_phases(request.model) and variant.tick_parts == 1
+    return method.is_by_zones and has_exact_clocks and not has_phases(request.model) and is_open
 
 
 def _has_room(model: Model, parts: int) -> bool:

@@ -137,6 +137,31 @@ class RestartsIfLow(Counts):
         self.leads[i] = False
 
 
+class CopiesItsTerm(Election):
+    """The copy of a growing number is dead while the node is not busy."""
+
+    n = Param(2)
+    slow_links = Param(0)
+    term = Map(Node, int)
+    saved = Map(Node, int)
+    is_busy = Map(Node, bool)
+    leads = Map(Node, bool, initial=[True, False])
+
+    @timeout(i=Node, after=(100, 131))
+    def work(self, i):
+        when(i == 0)
+        if self.is_busy[i]:
+            self.leads[1] = self.saved[i] > self.term[i]
+        else:
+            self.saved[i] = self.term[i]
+            self.term[i] += 1
+            self.term[1] = self.term[i]
+        self.is_busy[i] = not self.is_busy[i]
+
+    def is_leader(self, i):
+        return self.leads[i]
+
+
 @pytest.fixture
 def searched(monkeypatch):
     """Return a function that gives the result of a check, and its first search of zones."""
@@ -178,6 +203,16 @@ def test_a_stale_count_is_forgotten(searched):
 def test_no_violation_is_lost(searched, model, name):
     result, _ = searched(model(), name)
     assert [verdict.sign for verdict in result.verdicts if verdict.property.replace(" ", "_") == name] == ["✗"]
+
+
+def test_the_audit_accepts_a_dead_copy_of_a_growing_number(searched):
+    assert searched(CopiesItsTerm(), "uniqueness")[0].verdict("uniqueness").is_proof
+
+
+def test_the_audit_does_not_ask_the_predicates_of_eager_steps(searched):
+    check = searched(Counts(), "uniqueness")[1]
+    known = len(check._automaton.control.later_predicates)
+    assert check._locality is not None and len(check._automaton.control.later_predicates) == known
 
 
 def test_a_later_predicate_may_not_read_a_dead_variable(searched):

@@ -48,7 +48,10 @@ def with_resets(system: TransitionSystem, resets: Resets) -> TransitionSystem:
             raise Undecided(f"{predicate.name} may read a variable that the search has forgotten")
         return predicate
 
-    return replace(system, instances=tuple(map(completed_step, system.instances)), compile_predicate=compile_predicate)
+    # The audit reads ``later_predicates``, to which eager steps add some that do read dead cells.
+    steps = tuple(map(completed_step, system.instances))
+    later = [*system.later_predicates]
+    return replace(system, instances=steps, compile_predicate=compile_predicate, later_predicates=later)
 
 
 def dead_in(system: TransitionSystem, resets: Resets, cells: CellState) -> Iterator[tuple[int, int]]:
