@@ -42,6 +42,7 @@ TOOLS = {
         "checking/adapters/every_n/",
         "checking/verify_certificate.py",
     ),
+    "upgrades": ("loading/versions/", "language/faults/upgrades.py"),
     "real code": ("systems/",),
     "logs": ("systems/logs/",),
 }
@@ -121,6 +122,8 @@ TOOL_ENTRIES = (
     "checking/zone_checkpoint.py",
     "checking/verdicts/certificates.py",
     "checking/verdicts/credits.py",
+    # A model's name may be that of an upgrade, or of a revision.
+    "loading/versions/names.py",
     # Which method fits a request.
     "engines/smt/effort.py",
     "engines/zones/locality.py",

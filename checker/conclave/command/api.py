@@ -12,6 +12,7 @@ from contextlib import contextmanager
 from dataclasses import replace
 from functools import partial, wraps
 from inspect import unwrap
+from itertools import chain
 from os import PathLike, fspath
 from os.path import relpath
 from typing import TYPE_CHECKING, Any
@@ -24,6 +25,7 @@ if TYPE_CHECKING:
     from conclave.explaining.failover.result import FailoverTimes
     from conclave.language.model import Model
     from conclave.regression.faults.rows import FaultTable
+    from conclave.regression.upgrading import UpgradeResult
     from conclave.semantics.results.verdict import Run
     from conclave.semantics.traces.trace import Trace
     from conclave.systems.actors.actor import Actor, Actors
@@ -394,6 +396,50 @@ def _reject_misplaced_arguments(cls: type[Model], parameters: Mapping[str, Any])
     for option in undeclared & engine_option_names():
         literal = f"{{{option!r}: {parameters[option]!r}}}"
         raise UsageError(f"{option} is an option of an engine: write options={literal}")
+
+
+@API_LOCK.synchronized
+@library_call
+def check_upgrade(
+    *versions: type[Model] | str | PathLike[str],
+    old: Mapping[str, Any] | None = None,
+    new: Mapping[str, Any] | None = None,
+    properties: str | Sequence[str] = (),
+    seconds: float | None = None,
+    **parameters: Any,
+) -> UpgradeResult:
+    """Check a rolling upgrade and its rollback, as ``conclave upgrade`` does.
+
+    versions: the oldest first, each a class, a shipped name, a path, or a file in a commit such as ``"main:lock.py"``.
+    old, new: the parameters of the first version alone, and of the last. With these, one version is enough.
+    properties: one or more names; by default, all.
+    seconds: the time limit of each row.
+    parameters: those of all versions, the faults, and ``rollbacks`` or ``rollout``.
+
+    The result has ``holds``, ``rows`` and ``rollouts``. A row has a ``title``, and a ``result`` as of ``check``.
+
+    Example::
+
+        upgrade = check_upgrade("bully", new={"asks_suspects": False}, n=2, rollbacks=0, properties="termination")
+        assert upgrade.holds
+    """
+    from conclave.loading.versions.names import find_version
+    from conclave.loading.versions.old_tree import ModelVersion
+    from conclave.regression.upgrading import Release, UpgradeCheck
+
+    def release(version: type[Model] | str | PathLike[str], own: Mapping[str, Any] | None) -> Release:
+        name, model = _resolve_model(version)
+        return Release(name, ModelVersion("", model) if isinstance(version, type) else find_version(name), own or {})
+
+    def check_row(model: Model, name: str, names: Sequence[str], wider: int) -> Run:
+        return replace(check(model, properties=names or properties, seconds=seconds, wider=wider), name=name)
+
+    named = versions * 2 if len(versions) == 1 and (old or new) else versions
+    own = [old, *[None] * (len(named) - 2), new]
+    upgrade = UpgradeCheck([*map(release, named, own)], parameters, check_row)
+    for _ in chain(upgrade.rows(), upgrade.rollouts()):
+        pass
+    return upgrade.result
 
 
 def _resolve_model(model: type[Model | Actor] | Model | str | PathLike[str]) -> tuple[str, type[Model]]:

@@ -10,8 +10,10 @@ from __future__ import annotations
 
 import argparse
 import re
+import shlex
 from collections.abc import Iterator, Sequence
 from contextlib import ExitStack, suppress
+from itertools import chain
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -23,9 +25,9 @@ from conclave.language.timeouts.waits import without_fine_ticks
 from conclave.semantics.results.passing import Status
 
 if TYPE_CHECKING:
+    from conclave.loading.versions.old_tree import ModelVersion
     from conclave.regression.comparing.changed_models import ChangedModels, NotCompared, SkipReason
     from conclave.regression.comparing.difference import VersionChange
-    from conclave.regression.comparing.old_tree import ModelVersion
     from conclave.regression.suites.suite import Suite
 
 
@@ -103,13 +105,28 @@ def run(args: argparse.Namespace) -> int:
         finally:  # Ctrl-C must not lose the changes that are known
             _print_changed(held)
 
+        is_upgradable = not args.since and all(map(_can_be_upgraded, changes))
         if not changes and not skipped:
             print("no model and no suite has changed in this folder and below")
         if args.summary:
             write_file(args.summary, change_markdown(changes, skipped), FileKind.SUMMARY)
 
     _print_totals(changes, skipped)
+    if is_upgradable and not all(change.is_none for change in changes):
+        print(f"\nto check a cluster that runs both: {_upgrade_command(args)}")
     return _exit_status(changes, skipped, bool(args.since))
+
+
+def _can_be_upgraded(change: VersionChange) -> bool:
+    from conclave.language.election import has_leaders
+    from conclave.semantics.interpreter.subject import Traits
+
+    return all(has_leaders(one.model) and Traits.of(one.model).has_editable_rules for one in (change.old, change.new))
+
+
+def _upgrade_command(args: argparse.Namespace) -> str:
+    settings = ((f"--{side}", one) for side in ("old", "new") for one in getattr(args, f"{side}_settings"))
+    return shlex.join(["conclave", "upgrade", args.old, args.new, *args.parameters, *chain(*settings)])
 
 
 def _exit_status(changes: Sequence[VersionChange], skipped: Sequence[NotCompared], is_since: bool) -> int:
@@ -166,8 +183,8 @@ def _print_totals(changes: Sequence[VersionChange], skipped: Sequence[NotCompare
 
 
 def _compare_named(args: argparse.Namespace, stack: ExitStack) -> Iterator[VersionChange | NotCompared]:
+    from conclave.loading.versions.old_tree import load_version, root_of_repository
     from conclave.regression.comparing.changed_models import suites_of_repository
-    from conclave.regression.comparing.old_tree import load_version, root_of_repository
 
     old, new = (stack.enter_context(load_version(name)) for name in (args.old, args.new))
     suites: list[Suite] = []

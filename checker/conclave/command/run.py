@@ -307,7 +307,7 @@ def _check_and_print(
         result = with_example(args, request, result, choice)
         write_run(args, result)
         if args.save:
-            _save_counterexample(result, args.save)
+            save_counterexample(result, args.save)
     announce_report(args, result)
     check_attributes(choice, result)
     if debugger is not None:
@@ -443,7 +443,7 @@ def _add_further_counterexamples(
         display.end()
 
 
-def _save_counterexample(result: Run, file: str) -> None:
+def save_counterexample(result: Run, file: str) -> None:
     from conclave.command.show import counterexamples
     from conclave.refuting.saved.saved_run import has_counterexample, save
 

@@ -23,6 +23,7 @@ from conclave.language.classes.bound_rules import Expiry
 from conclave.language.data.data_types import ClassType, UnionType
 from conclave.language.data.types import MapType, Plain, Type
 from conclave.language.faults.partial_sends import unsent
+from conclave.language.faults.upgrades import Upgrades
 from conclave.language.model import RuleAction, State
 from conclave.language.network import Order
 from conclave.language.rules import Pace
@@ -453,6 +454,9 @@ class BlameAnalysis:
             verb = "forgets" if is_reset else "comes back with another value of"
             loss = "loses its volatile state" if is_actor else f"{verb} {join_with_and(vital)}"
             text = f"{faults.name(party)} crashes {faults.wording.during(crash.number)} and {loss}"
+            if crash.rule.function is not None and crash.rule.function in (Upgrades.upgrade, Upgrades.rollback):
+                release = crash.step.arguments[1].value
+                text = f"{faults.name(party)} gets the {release} version {faults.wording.during(crash.number)}"
             yield Hypothesis(text, (Intervention(without=frozenset({crash.number})), keeping(*vital)))
 
     def _crash_hypotheses(self, crash: TraceStep, party: Plain, lost: Sequence[Arrow]) -> Iterator[Hypothesis]:

@@ -26,7 +26,7 @@ SHIPPED_DIRS = tuple(f"{_PACKAGE}{name}{os.sep}" for name in ("models", "specs")
 
 _SPECS_DIR = f"{_PACKAGE}specs{os.sep}"
 _PROOFS_DIR = f"{_SPECS_DIR}proofs{os.sep}"
-_FAULT_MODULES = ("crashes", "clocks", "detector", "links", "named_links", "party_crashes", "party_cuts")
+_FAULT_MODULES = ("crashes", "clocks", "detector", "links", "named_links", "party_crashes", "party_cuts", "upgrades")
 _ENVIRONMENT_FILES = (
     *(f"{_PACKAGE}language{os.sep}{name}.py" for name in ("partitions", "election", "isolation")),
     *(f"{_PACKAGE}language{os.sep}faults{os.sep}{name}.py" for name in _FAULT_MODULES),
@@ -35,17 +35,17 @@ _ENVIRONMENT_FILES = (
 
 def is_checker_file(file: str) -> bool:
     """Return whether a file belongs to the checker rather than to a model. Environment classes count as models."""
-    return file.startswith(_PACKAGE) and not file.startswith(SHIPPED_DIRS) and file not in _ENVIRONMENT_FILES
+    return file.startswith(_PACKAGE) and not file.startswith(SHIPPED_DIRS) and not is_environment_file(file)
 
 
 def is_environment_file(file: str) -> bool:
     """Return whether a file holds code that all models share: fault models or standard properties."""
-    return file in _ENVIRONMENT_FILES or (file.startswith(_SPECS_DIR) and not file.startswith(_PROOFS_DIR))
+    return file.startswith(_ENVIRONMENT_FILES) or (file.startswith(_SPECS_DIR) and not file.startswith(_PROOFS_DIR))
 
 
 def is_conclave_file(file: str) -> bool:
     """Return whether a file is the checker's or the environment's, and so of no use to the reader of a run."""
-    return is_checker_file(file) or file in _ENVIRONMENT_FILES
+    return is_checker_file(file) or file.startswith(_ENVIRONMENT_FILES)
 
 
 def is_author_file(file: str) -> bool:

@@ -23,6 +23,7 @@ from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import has_waits, is_wait, ticks_of
 from conclave.language.timers import START_OF_RUN, has_instants
 from conclave.loading.corrections import former_defaults
+from conclave.loading.versions.paths import relocated
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 from conclave.semantics.traces.absolute_counters import with_absolute_counters
@@ -76,8 +77,8 @@ class SavedRun:
     def text(self, folder: Path | None = None) -> str:
         """Return the content of a file, with a line for each step. The model's path becomes relative to ``folder``."""
         fields = {"format": _FORMAT, **asdict(self)}
-        if folder is not None and is_model_file(self.model):
-            fields["model"] = os.path.relpath(self.model, folder)
+        if folder is not None:
+            fields["model"] = relocated(self.model, lambda path: os.path.relpath(path, folder))
         if not self.clock_rates:
             del fields["clock_rates"]
         steps = ",\n".join(f"    {json.dumps(step)}" for step in fields.pop("steps"))
@@ -152,9 +153,7 @@ def read_saved_run(path: Path) -> SavedRun:
         raise UsageError(f"the saved run {path} cannot be read: {problem.strerror}; {remedy}") from None
     except (ValueError, RecursionError) as problem:
         raise UsageError(f"{path} is not a saved run ({problem}); {remedy}") from None
-    if is_model_file(saved.model):
-        return replace(saved, model=os.path.normpath(path.parent / saved.model))
-    return saved
+    return replace(saved, model=relocated(saved.model, lambda file: os.path.normpath(path.parent / file)))
 
 
 def parse_saved_run(data: Any) -> SavedRun:

@@ -16,6 +16,6 @@ Runs are compared by what is observable in them (``observations.py``).
 configurations that fail there to its suite, for ``conclave check --record``.
 
 ``by_rules.py`` combines the last two, which need no graph. ``changed_models.py`` finds the versions in a Git
-repository, and ``old_tree.py`` loads the old one. For mutants, start with ``mutation_testing.py``; ``mutants.py``
+repository, and ``loading/versions/`` loads the old one. For mutants, start with ``mutation_testing.py``; ``mutants.py``
 generates them.
 """

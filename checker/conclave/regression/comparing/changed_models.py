@@ -20,7 +20,7 @@ from conclave.language.model import Model
 from conclave.loading.dependencies import dependencies_of
 from conclave.loading.find_model import find_model, models_in_file, name_of
 from conclave.loading.model_files import model_files
-from conclave.regression.comparing.old_tree import (
+from conclave.loading.versions.old_tree import (
     ModelVersion,
     OldTree,
     changed_since,

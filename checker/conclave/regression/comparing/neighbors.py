@@ -22,8 +22,8 @@ from conclave.language.model import Model
 from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.timeouts.parameters import START_WITHIN
+from conclave.loading.versions.old_tree import ModelVersion
 from conclave.regression.comparing.beyond_horizon import with_runs_of
-from conclave.regression.comparing.old_tree import ModelVersion
 from conclave.regression.comparing.suite_request import as_configured, unrestricted
 from conclave.regression.suites.missed_violations import FAILURES
 from conclave.regression.suites.suite import Configuration

@@ -21,8 +21,9 @@ from conclave.deciding import budgets
 from conclave.language.classes.bytecode import is_user_class
 from conclave.language.model import Model
 from conclave.loading.dependencies import dependencies_of
+from conclave.loading.versions.git import git
+from conclave.loading.versions.old_tree import ModelVersion, load_version
 from conclave.regression.comparing.changed_code import has_other_code
-from conclave.regression.comparing.git import git
 from conclave.regression.comparing.neighbors import (
     NeighborResult,
     NeighborSearch,
@@ -31,7 +32,6 @@ from conclave.regression.comparing.neighbors import (
     counts_of,
     neighbors_of,
 )
-from conclave.regression.comparing.old_tree import ModelVersion, load_version
 from conclave.regression.suites.missed_violations import FAILURES
 from conclave.regression.suites.record import locked
 from conclave.regression.suites.result import SuiteResult
@@ -94,7 +94,7 @@ def _offers_for(path: Path, results: Sequence[SuiteResult], memory: int | None, 
     if all(result.as_expected for result in results) and not _is_edited(first, old, new):
         return
 
-    listed = dict(_bound(new, read_suite(path).configurations))
+    listed = dict(_bound(new, read_suite(path).without_upgrades))
     configurations = [result.configuration for result in results if result.configuration.name in listed]
     sound = [config for config in configurations if not _expected_failures(config)]
     origins = [Origin(listed[config.name][1], config.parameters, config) for config in sound or configurations]

@@ -22,6 +22,7 @@ from conclave.explaining.shrinking.simplification import simplify_traces
 from conclave.language.faults.survived import survived_faults
 from conclave.language.model import Model
 from conclave.language.parameter_text import parse_parameters, shown_parameters
+from conclave.loading.versions.old_tree import ModelVersion
 from conclave.regression.comparing.changed_code import (
     Statement,
     changed_statements,
@@ -41,7 +42,6 @@ from conclave.regression.comparing.neighbors import (
     latest,
     neighbors_of,
 )
-from conclave.regression.comparing.old_tree import ModelVersion
 from conclave.regression.comparing.suite_request import as_configured, unrestricted
 from conclave.regression.comparing.versions import compare_versions
 from conclave.regression.suites.missed_violations import FAILURES

@@ -30,7 +30,7 @@ def suites_for(model: type[Model], extra: Sequence[Suite] = ()) -> list[Suite]:
 
 
 def _has_parameters_of(model: type[Model], suite: Suite) -> bool:
-    return all(name in model.declared_parameters for config in suite.configurations for name in config.parameters)
+    return all(name in model.declared_parameters for config in suite.without_upgrades for name in config.parameters)
 
 
 def _refers_to(suite: Suite, file: Path, model: type[Model]) -> bool:
@@ -40,5 +40,5 @@ def _refers_to(suite: Suite, file: Path, model: type[Model]) -> bool:
 
 def smallest_first(suites: list[Suite], with_large: bool = False) -> list[Configuration]:
     """Return the configurations by number of states; those without one come last."""
-    chosen = [config for suite in suites for config in suite.configurations if with_large or not config.large]
+    chosen = [config for suite in suites for config in suite.without_upgrades if with_large or not config.large]
     return sorted(chosen, key=lambda config: (config.large, config.engine != EXPLORER, config.sizes.get("states", 0)))

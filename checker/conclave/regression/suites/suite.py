@@ -8,6 +8,8 @@ A suite is a TOML file::
     [[configuration]]
     name = "one crash"
     parameters = { n = 3, crashes = 1 }
+    upgrade_from = "v1.4:bully.py"        # or a list, the oldest first: checks the rolling upgrade to the model
+    old = { lease = "60s" }               # the parameters of the oldest version alone; likewise new
     expect = { uniqueness = "violated" }  # all other properties are expected to hold
     because = { uniqueness = "…" }        # also for weakenings (reasons.py); an empty reason fails
     never = ["trust_again"]               # rules that are expected never to be enabled
@@ -56,6 +58,8 @@ from conclave.language.election import Election
 from conclave.language.faults.clocks import has_drift_steps
 from conclave.language.model import Model
 from conclave.loading.corrections import former_defaults
+from conclave.loading.find_model import ARROW
+from conclave.loading.versions.paths import relocated
 from conclave.regression.suites.engine_keys import ENGINE_KEYS, OPTIONS, parse_engine_keys, suggestion
 from conclave.regression.suites.toml_values import as_int, as_text, get_flag, get_names, get_table, read_toml
 from conclave.semantics.results.costs import COST_KINDS
@@ -81,7 +85,7 @@ _TOP_KEYS = {"model", "configuration", "vacuous"}
 _KEYS = {
     "name", "parameters", "expect", "because", "never", "properties", "large", "vacuous", "counterexamples",
     "bounds", "chances", "machine", "bounded", "skipped", "recorded_with", "defaults", "without_leader",
-    "durations", "require_proof", "names", "unbounded", *SIZES, *ENGINE_KEYS,
+    "durations", "require_proof", "names", "unbounded", "upgrade_from", "old", "new", *SIZES, *ENGINE_KEYS,
 }  # fmt: skip
 
 
@@ -138,6 +142,8 @@ class Configuration:
     """The model's names at the time of recording; see ``renaming.py``."""
     unbounded: tuple[str, ...] = ()
     """The properties whose proofs needed no bound on an ``int``."""
+    of_versions: tuple[dict[str, Any], ...] = ()
+    """For an upgrade, the parameters of each version alone. ``model`` then names all versions."""
 
     @property
     def is_recorded(self) -> bool:
@@ -165,6 +171,10 @@ class Configuration:
 
     def migrated(self, model: type[Model]) -> Configuration:
         """Return the configuration with the defaults that a correction has taken from the model since the recording."""
+        if self.of_versions:
+            from conclave.loading.versions.names import upgrade_parameters
+
+            return replace(self, parameters=upgrade_parameters(model, self.parameters, self.of_versions))
         former = former_defaults(model, self.parameters, self.earliest_version)
         return replace(self, parameters=self.parameters | former)
 
@@ -224,6 +234,11 @@ class Suite:
     path: Path
     model: str
     configurations: tuple[Configuration, ...]
+
+    @property
+    def without_upgrades(self) -> tuple[Configuration, ...]:
+        """The configurations of the model alone."""
+        return tuple(config for config in self.configurations if not config.of_versions)
 
 
 def _shipped_folder() -> Path:
@@ -333,10 +348,13 @@ def _parse_configuration(path: Path, index: int, model: str, entry: Any, vacuous
     def by_property(key: str, parse: Callable[[Any, str, str], Any]) -> dict[str, Any]:
         return {normalize_property_name(k): parse(value, k, place) for k, value in get_table(entry, key, place).items()}
 
+    earlier = _parse_upgrade(entry, model, path, place_of)
+    tables = (get_table(entry, side, place_of(side)) for side in ("old", *[""] * (len(earlier) - 1), "new"))
     return Configuration(
         suite=path,
         index=index,
-        model=model,
+        model=ARROW.join([*earlier, model]),
+        of_versions=tuple(tables) if earlier else (),
         name=name,
         parameters=get_table(entry, "parameters", place),
         expect=expect,
@@ -366,6 +384,15 @@ def _parse_configuration(path: Path, index: int, model: str, entry: Any, vacuous
         unbounded=tuple(map(normalize_property_name, get_names(entry, "unbounded", place_of("unbounded")))),
         **how,
     )
+
+
+def _parse_upgrade(entry: dict[str, Any], model: str, path: Path, place_of: Callable[[str], str]) -> list[str]:
+    """Return the versions before the suite's model. With only ``old`` or ``new``, that is the model itself."""
+    if "upgrade_from" not in entry:
+        return [model] if entry.keys() & {"old", "new"} else []
+    given = entry["upgrade_from"]
+    names = [given] if isinstance(given, str) else get_names(entry, "upgrade_from", place_of("upgrade_from"))
+    return [relocated(name, lambda file: str(path.parent / file)) for name in names]
 
 
 def _parse_names(entry: dict[str, Any], place: str) -> dict[str, list[str]]:

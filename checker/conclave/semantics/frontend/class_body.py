@@ -47,6 +47,8 @@ def defined_twice(cls: type) -> Iterator[ModelMistake]:
 
 def dead_methods(model: type[Model]) -> list[ModelMistake]:
     """Return a mistake for each method that is meant to take part in the check, and does not."""
+    if hasattr(model, "__neighbors__"):  # an upgrade calls methods from texts that no file has
+        return []
     misspelt = [*misspelt_methods(model).values()]
     places = {mistake.position for mistake in misspelt}
     others = [*_never_called(model), *(mistake for cls in own_classes(model) for mistake in _misplaced(cls, model))]

@@ -29,7 +29,8 @@ from conclave.language.parameter_text import instantiate, parameters_from_table,
 from conclave.loading.dependencies import is_checker_module
 from conclave.loading.find_model import find_model
 from conclave.loading.sibling_modules import NoBytecodeLoader, forget_folders_under, is_library
-from conclave.regression.comparing.git import git
+from conclave.loading.versions.git import git
+from conclave.loading.versions.paths import split_revision
 
 _MODEL_MODULE = re.compile(r"\bmodel_[0-9a-f]{16}$")
 """Matches the module name of a model file. The name is a hash of the path, so it cannot clash with a current module."""
@@ -242,9 +243,9 @@ def load_version(name: str) -> Iterator[ModelVersion]:
 
     Raise ``UsageError`` if it does not exist, and ``ModelMistake`` if its file cannot be loaded.
     """
-    revision, colon, path = name.partition(":")
+    revision, path = split_revision(name)
     file, _, class_name = path.partition(":")
-    if not colon or Path(revision).suffix == ".py" or not file.endswith(".py"):
+    if not revision:
         yield ModelVersion(name, find_model(name))
         return
 

@@ -1,0 +1,86 @@
+"""The words of ``conclave upgrade``: a row for each check, the first counterexample, and the stricter rollouts."""
+
+import shlex
+from collections.abc import Collection, Sequence
+from typing import Any
+
+from conclave.command.as_json import run_as_dict
+from conclave.command.show import PARAGRAPH, counterexample_text
+from conclave.command.show_scope import scope_text
+from conclave.command.show_verdicts import shown_verdicts
+from conclave.command.terminal import colorize, labeled, wrap_text
+from conclave.command.verdict_meanings import meaning_of_proof, meaning_of_violation
+from conclave.regression.upgrading import UpgradeResult, UpgradeRow
+from conclave.semantics.results.cutoffs import describe_cutoffs
+from conclave.semantics.results.outage import WITHOUT_TIES
+from conclave.semantics.results.scope_text import describe_faults
+from conclave.semantics.results.verdict import Outcome, Run, Verdict
+from conclave.semantics.traces.trace_text import join_with_and
+
+_WIDTH = len("second alone, with restarts")
+
+
+def row_text(row: UpgradeRow) -> str:
+    sign, outcome, words = _summary(row.result)
+    words = "the same run" if row.is_repeated else words
+    return wrap_text(words, f"  {colorize(sign, outcome)} {row.title:<{_WIDTH}}  ", _WIDTH + 6)
+
+
+def _summary(result: Run) -> tuple[str, Outcome, str]:
+    """Return the mark of the worst verdict, and its words."""
+    verdicts = shown_verdicts(result)
+    for outcome in (Outcome.MODEL_ERROR, Outcome.VIOLATED):
+        if found := [verdict for verdict in verdicts if verdict.outcome is outcome]:
+            meaning = meaning_of_violation(found[0]) if outcome is Outcome.VIOLATED else found[0].reason
+            return outcome.sign, outcome, f"{found[0].property}: {meaning or outcome.value}{_releases(found[0])}"
+    if names := [*(verdict.property for verdict in verdicts if not verdict.is_proof), *result.unchecked]:
+        reason = next((f": {verdict.reason}" for verdict in verdicts if not verdict.is_proof), "")
+        return Outcome.UNKNOWN.sign, Outcome.UNKNOWN, f"{join_with_and(names[:3])} unknown{reason}"
+    if result.empty_uniqueness:
+        return Outcome.UNKNOWN.sign, Outcome.UNKNOWN, f"nothing puts uniqueness to the test: {result.empty_uniqueness}"
+
+    limits = [*dict.fromkeys(cutoff for verdict in verdicts for cutoff in verdict.bounded_by)]
+    words = f"with {describe_faults(result.model)}" + (f", {describe_cutoffs(limits)}" if limits else "")
+    for recovery in (one for one in verdicts if one.property == "recovery" and one.failover and not one.vacuous):
+        words += f": {meaning_of_proof(recovery, result.model)}{WITHOUT_TIES if recovery.excludes_ties else ''}"
+    return "◐" if limits else Outcome.HOLDS.sign, Outcome.HOLDS, words
+
+
+def _releases(violation: Verdict) -> str:
+    """Return what the nodes run at the end of a counterexample, such as "; node 0 is new, node 1 old"."""
+    trace = violation.trace
+    if trace is None or "installed" not in trace.model.variables or not hasattr(trace.model, "__neighbors__"):
+        return ""
+    installed = trace.states[-1][[*trace.model.variables].index("installed")]
+    return "; " + ", ".join(f"node {i} {'' if i else 'is '}{release}" for i, release in enumerate(installed))
+
+
+def ending_text(title: str, result: Run, shown: Verdict | None, is_kept: bool, properties: Collection[str]) -> str:
+    """Return the counterexample of a row if it has one, what its proofs cover, and its own command."""
+    parts = [""]
+    if shown is not None and shown.trace is not None:
+        parts.append(counterexample_text(shown, opening=f'This run violates {shown.property} in the row "{title}".'))
+    settings = (f"{name}={value}" for name, value in result.parameters.items())
+    options = [word for name in properties for word in ("--property", name)]
+    options += ["--wider", str(shown.widening)] if shown is not None and shown.widening > 1 else []
+    commands = ["conclave replay --all"] * is_kept + [shlex.join(["conclave", "run", result.name, *settings, *options])]
+    lines = [scope_text(result, shown_verdicts(result, properties)), labeled("next", *commands)]
+    return PARAGRAPH.join([*parts, "\n".join(filter(None, lines))])[1:]
+
+
+def rollouts_text(rows: Sequence[UpgradeRow]) -> str:
+    def line(row: UpgradeRow) -> str:
+        sign, outcome, _ = _summary(row.result)
+        answer = {Outcome.HOLDS: "holds", Outcome.UNKNOWN: "is unknown"}.get(outcome, "still fails")
+        return f"{colorize(sign, outcome)} it {answer} {row.title} (rollout={row.result.parameters['rollout']})"
+
+    return labeled("tried", *map(line, rows))
+
+
+def upgrade_as_dict(result: UpgradeResult) -> dict[str, Any]:
+    def listed(rows: Sequence[UpgradeRow]) -> list[dict[str, Any]]:
+        return [
+            {"title": row.title, "mark": _summary(row.result)[0], "result": run_as_dict(row.result)} for row in rows
+        ]
+
+    return {"holds": result.holds, "rows": listed(result.rows), "rollouts": listed(result.rollouts)}

@@ -1,0 +1,89 @@
+"""Loads a rolling upgrade by its name, such as ``v1.4:locks.py -> locks.py``, and gives its parameters their names."""
+
+import atexit
+import os
+from collections.abc import Mapping, Sequence
+from contextlib import ExitStack
+from functools import cache, partial
+from pathlib import Path
+from typing import Any
+
+from conclave.base.errors import UsageError
+from conclave.language.election import Election
+from conclave.language.faults.upgrades import RELEASES, releases_of
+from conclave.language.model import Model
+from conclave.loading.find_model import ARROW, find_model
+from conclave.loading.versions.git import git
+from conclave.loading.versions.merging import MERGE, Merge
+from conclave.loading.versions.old_tree import ModelVersion, OldTree, load_version
+from conclave.loading.versions.paths import split_revision
+from conclave.loading.versions.version import Version
+
+
+def find_versions(name: str) -> type[Model]:
+    """Return an upgrade, or the model of a revision.
+
+    Raise ``UsageError`` if a version does not exist, and ``ModelMistake`` if they cannot run together.
+    """
+    versions = [*map(find_version, name.split(ARROW))]
+    return merged(*versions) if len(versions) > 1 else versions[0].model
+
+
+def find_version(name: str) -> ModelVersion:
+    """Return a version, which stays loaded for the rest of the process."""
+    revision, path = split_revision(name)
+    if not revision or Path(f"{revision}:{path.partition(':')[0]}").exists():
+        return ModelVersion("", find_model(name))
+    commit = git(Path(), "rev-parse", "--revs-only", "--end-of-options", revision)
+    return _of_revision(name, commit, os.path.abspath(path))
+
+
+@cache
+def _of_revision(name: str, commit: str, path: str) -> ModelVersion:
+    """The other arguments tell apart what the name means at different times."""
+    stack = ExitStack()
+    owner = os.getpid()
+    atexit.register(lambda: os.getpid() == owner and stack.close())  # a fork must leave the files to its parent
+    return stack.enter_context(load_version(name))
+
+
+@cache
+def merged(*versions: ModelVersion) -> type[Election]:
+    if not 2 <= len(versions) <= len(RELEASES):
+        raise UsageError(f"an upgrade has from 2 to {len(RELEASES)} versions, not {len(versions)}")
+    parts = zip(versions, releases_of(len(versions)), strict=True)
+    models: list[Any] = [version.model for version in versions]
+    return Merge([Version(models[k], name, partial(_shown, one.tree)) for k, (one, name) in enumerate(parts)]).model
+
+
+def _shown(tree: OldTree | None, file: str) -> str:
+    """Return a file of a revision as a path that reads like ``main:locks.py``."""
+    if tree is None or not Path(file).is_relative_to(tree.folder):
+        return file
+    present = tree.root / Path(file).relative_to(tree.folder)
+    return os.path.join(os.getcwd(), f"{tree.revision}:{os.path.relpath(present)}")
+
+
+def upgrade_parameters[T](model: type[Model], shared: Mapping[str, T], own: Sequence[Mapping[str, T]]) -> dict[str, T]:
+    """Return the parameters of an upgrade from those for all versions, and those for each. Raise ``UsageError``."""
+    merge: Merge = getattr(model, MERGE)
+    values = dict(shared)
+    for version, given in zip(merge.versions, own, strict=True):
+        for name in given.keys() - {*version.parameters}:
+            if name in model.declared_parameters and name in version.model.declared_parameters:
+                raise UsageError(f"{name} belongs to the environment, which the versions share: give it to both")
+            raise UsageError(f"the {version.release} version has no parameter {name}")
+        chosen = {name: value for name, value in {**shared, **given}.items() if name in version.parameters}
+        values |= {merge.parameter(version, name): value for name, value in chosen.items()}
+    _require_one_environment(merge, values)
+    return values
+
+
+def _require_one_environment(merge: Merge, given: Mapping[str, object]) -> None:
+    newest = merge.versions[-1]
+    for version in merge.versions[:-1]:
+        for name, parameter in version.model.declared_parameters.items():
+            other = newest.model.declared_parameters.get(name, parameter)
+            if version.is_of_environment(name) and name not in given and parameter.default != other.default:
+                values = " and ".join(one.show(one.default) for one in (parameter, other))
+                raise UsageError(f"the versions share {name}, but its defaults are {values}: give {name}=...")

@@ -1,0 +1,25 @@
+"""The revisions and the files in the name of a model, such as ``v1.4:locks.py -> locks.py:Lock``."""
+
+import re
+from collections.abc import Callable
+from pathlib import Path
+
+from conclave.loading.find_model import ARROW
+
+
+def split_revision(name: str) -> tuple[str, str]:
+    """Return the revision in the name of a version, or "" if it has none, and the rest."""
+    revision, _, path = name.partition(":")
+    return (revision, path) if Path(revision).suffix != ".py" and path.partition(":")[0].endswith(".py") else ("", name)
+
+
+def relocated(name: str, move: Callable[[str], str]) -> str:
+    """Return a name with ``move`` applied to each file in it. A file with a colon in its path is no revision."""
+
+    def one(version: str) -> str:
+        revision, path = split_revision(version)
+        if revision and not any(Path(file.partition(".py")[0] + ".py").exists() for file in (version, move(version))):
+            return f"{revision}:{move(path)}"
+        return move(version) if re.search(r"\.py(:[^/]*)?$", version) else version
+
+    return ARROW.join(map(one, name.split(ARROW)))
