@@ -174,7 +174,8 @@ class PatroniTimed(Election, survives="crashes=1"):
             )
 
     def follows_rule(self) -> bool:
-        has_minimums = all(getattr(self, name) >= least for name, least in _LEAST.items())
+        given = {"ttl": self.ttl, "loop_wait": self.loop_wait, "retry_timeout": self.retry_timeout}
+        has_minimums = all(given[name] >= least for name, least in _LEAST.items())
         return has_minimums and self.loop_wait + 2 * self.retry_timeout <= self.ttl
 
     def watchdog_timeout(self) -> Any:

@@ -432,11 +432,12 @@ def check_upgrade(
         return Release(name, ModelVersion("", model) if isinstance(version, type) else find_version(name), own or {})
 
     def check_row(model: Model, name: str, names: Sequence[str], wider: int) -> Run:
-        return replace(check(model, properties=names or properties, seconds=seconds, wider=wider), name=name)
+        return replace(check(model, properties=names, seconds=seconds, wider=wider), name=name)
 
     named = versions * 2 if len(versions) == 1 and (old or new) else versions
     own = [old, *[None] * (len(named) - 2), new]
-    upgrade = UpgradeCheck([*map(release, named, own)], parameters, check_row)
+    asked = [properties] if isinstance(properties, str) else properties
+    upgrade = UpgradeCheck([*map(release, named, own)], parameters, asked, check_row)
     for _ in chain(upgrade.rows(), upgrade.rollouts()):
         pass
     return upgrade.result

@@ -9,6 +9,7 @@ import json
 import re
 import sys
 from collections.abc import Sequence
+from functools import partial
 from typing import TYPE_CHECKING
 
 from conclave.base.errors import UsageError
@@ -59,7 +60,7 @@ def run(args: argparse.Namespace) -> int:
     check_targets(args)
     settings = [word for word in args.words if re.match(r"\w+=", word) and ".py" not in word]
     releases = _releases([word for word in args.words if word not in settings], args.old, args.new)
-    upgrade = UpgradeCheck(releases, _assignments(settings), lambda *arguments: _check(args, *arguments))
+    upgrade = UpgradeCheck(releases, _assignments(settings), args.property, partial(_check, args))
     load_kernels(quiet=args.json)
 
     for row in upgrade.rows():
@@ -101,7 +102,7 @@ def _check(args: argparse.Namespace, model: Model, name: str, properties: Sequen
     from conclave.semantics.requests.request import Request
 
     memory = parse_memory(args.memory) if args.memory else default_memory()
-    names = tuple(properties or args.property)
+    names = tuple(properties)
     deadline = Deadline(args.seconds)
     request = Request(model, name, names, memory, deadline, args.threads, wider=wider, is_single=True, may_fork=True)
     with Runner(request).in_charge():

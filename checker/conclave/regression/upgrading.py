@@ -16,11 +16,12 @@ from conclave.language.params import UNLIMITED
 from conclave.loading.find_model import ARROW
 from conclave.loading.versions.names import merged, upgrade_parameters
 from conclave.loading.versions.old_tree import ModelVersion
+from conclave.semantics.requests.property_selection import existing_properties
 from conclave.semantics.results.passing import Status, passes
 from conclave.semantics.results.verdict import Run
 
 CheckModel = Callable[[Model, str, Sequence[str], int], Run]
-"""Checks a bound model under a name, with a value of ``--wider``. Without properties, it takes those of the user."""
+"""Checks a bound model under a name, with a value of ``--wider``."""
 
 _FEW_STATES = 1_000_000
 
@@ -67,7 +68,10 @@ class UpgradeResult:
 class UpgradeCheck:
     """``shared``: the parameters of all versions, and those of the rollout. Raises if the versions cannot be mixed."""
 
-    def __init__(self, releases: Sequence[Release], shared: Mapping[str, Any], check: CheckModel) -> None:
+    def __init__(
+        self, releases: Sequence[Release], shared: Mapping[str, Any], properties: Sequence[str], check: CheckModel
+    ) -> None:
+        self._properties = properties
         self._releases = releases
         self._shared = shared
         self._check = check
@@ -86,8 +90,11 @@ class UpgradeCheck:
         releases = self._releases
         names = releases_of(len(releases))
         for release, name in zip(releases, names, strict=True):
-            result = self._check(self._alone(release), release.name, (), 1)
-            yield UpgradeRow(f"{name} alone, with restarts", result, is_mixed=False)
+            model = self._alone(release)
+            is_newest = release is releases[-1]  # only its properties are all known
+            own = [one for one in self._properties if is_newest or existing_properties(model, [one])]
+            if own or not self._properties:
+                yield UpgradeRow(f"{name} alone, with restarts", self._check(model, release.name, own, 1), False)
 
         upgrade = self._search(releases, rollbacks=0)
         yield UpgradeRow(f"upgrade, {self._model.parameters['rollout'].value}", upgrade)
@@ -118,7 +125,9 @@ class UpgradeCheck:
                 return
 
     def _search(self, releases: Sequence[Release], **changes: Any) -> Run:
-        return self._check_mixed(self._mixed(releases, **changes), ARROW.join(one.name for one in releases), ())
+        return self._check_mixed(
+            self._mixed(releases, **changes), ARROW.join(one.name for one in releases), self._properties
+        )
 
     def _check_mixed(self, model: Model, name: str, properties: Sequence[str]) -> Run:
         """A stopped node falls behind, so a bug may need a wider spread of terms than either version alone does."""

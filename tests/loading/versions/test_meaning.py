@@ -57,18 +57,6 @@ class Seats(Election):
 """
 
 
-@pytest.fixture
-def upgrade(tmp_path):
-    """Return a function that gives the name of an upgrade between two texts."""
-
-    def name(old, new):
-        (tmp_path / "old.py").write_text(old)
-        (tmp_path / "new.py").write_text(new)
-        return f"{tmp_path}/old.py -> {tmp_path}/new.py"
-
-    return name
-
-
 def sign(name, prop="uniqueness", **parameters):
     return check(name, properties=prop, **parameters).verdict(prop).sign
 
@@ -129,11 +117,10 @@ def test_a_refusal_names_both_places(upgrade, change, words):
         check(upgrade(SEATS, edited(SEATS, *change)))
 
 
-def test_a_function_in_another_file_may_not_read_a_member(upgrade, tmp_path):
+def test_a_function_in_another_file_reads_the_members_of_its_version(upgrade, tmp_path):
     (tmp_path / "seating.py").write_text("def seat_of(model):\n    return model.seat\n")
     text = edited(SEATS, "def seat_of(model):\n    return model.seat", "from seating import seat_of")
-    with pytest.raises(ModelMistake, match="seat_of is given the model, and would read seat"):
-        check(upgrade(text, text))
+    assert sign(upgrade(text, edited(text, "seat = Param(0)", "seat = Param(1)"))) == "✗"
 
 
 def test_the_versions_share_their_environment(upgrade):

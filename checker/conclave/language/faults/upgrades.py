@@ -31,6 +31,11 @@ def all_follow(m: Election) -> bool:
     return not m.announces() or all(m.leader_of(i) == j for j in m.Node if m.is_leader(j) for i in m.Node)
 
 
+def _single_rollbacks(m: Any) -> int:
+    """If all nodes stop first, none starts again until all have gone back."""
+    return int(m.rollbacks * (m.n if m.rollout == Rollout.ALL_STOP_FIRST else 1))
+
+
 class Upgrades(Election):
     """Each node runs one version. An upgrade stops a node like a crash, and may start it again in the next version.
 
@@ -43,10 +48,10 @@ class Upgrades(Election):
     rollbacks = Param(0, "rollbacks of a node in a run", least=0)
     rollout = Param(Rollout.ANY_ORDER, "the order in which the nodes are replaced")
 
-    installed = Map(Election.Node, Release, initial="old")
+    installed = Map(Election.Node, Release, initial="old")  # type: ignore[arg-type, var-annotated]
     is_stopped = Map(Election.Node, Bool)
     upgrades_left = Var(Range(lambda m: max(m.upgrades, 0) + 1), initial=lambda m: max(m.upgrades, 0))
-    rollbacks_left = Var(Range(rollbacks + 1), initial=rollbacks)
+    rollbacks_left = Var(Range(lambda m: _single_rollbacks(m) + 1), initial=_single_rollbacks)
     # A stop and a start borrow one more from these budgets, so that they have all effects of a crash and a restart.
     crashes_left = Var(Range(lambda m: max(m.crashes, 0) + 2), initial=lambda m: max(m.crashes, 0))
     restarts_left = Var(Range(lambda m: max(m.restarts, 0) + 2), initial=lambda m: max(m.restarts, 0))
@@ -108,6 +113,9 @@ class Upgrades(Election):
 
     def never_returns(self, i: int) -> bool:
         return not self.is_stopped[i] and super().never_returns(i)
+
+    def __may_crash__(self, i: int) -> bool:
+        return i in self.Node and self.is_alive(i)
 
     def __fault_phrases__(self) -> list[str]:
         """Return what the scope of a verdict says of the rollout."""

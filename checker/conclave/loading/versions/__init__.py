@@ -11,7 +11,8 @@ every engine checks it, and none knows of versions. ``merging.py`` derives its c
   has, too. ``renaming.py`` finds these names in its source. So a step keeps the helpers of its own version.
 
 ``dispatch.py`` writes the few methods that choose by the version of a node. The versions share variables and types by
-name, and ``growth.py`` refuses those that differ in more than new kinds of values.
+name (``shared_types.py``), and ``growth.py`` refuses those that differ in more than new kinds of values. ``uses.py``
+refuses code whose meaning the mix would change.
 
 The compiler reads the text of each function, so the changed texts live in ``linecache``. Their lines keep their
 numbers, and their paths are other spellings of the user's files.

@@ -8,10 +8,8 @@ plain methods.
 import ast
 import inspect
 from collections.abc import Collection, Iterator, Mapping, Sequence
-from dataclasses import is_dataclass
-from enum import Enum
 from types import FunctionType, ModuleType
-from typing import Any, get_origin
+from typing import Any
 
 from conclave.base.errors import ModelMistake
 from conclave.language.classes.marks import INITIAL, RULE_MARK, mark_of
@@ -22,7 +20,16 @@ from conclave.language.faults.survived import SURVIVES
 from conclave.language.model import Model
 from conclave.language.rules import RuleKind
 from conclave.loading.versions.renaming import Edit, Module, Renaming, edited
+from conclave.loading.versions.shared_types import (
+    changed_member,
+    has_grown,
+    is_shared_type,
+    reached,
+    stored_classes,
+    syntax_of,
+)
 from conclave.loading.versions.source_text import execute_as
+from conclave.loading.versions.uses import require_named_members
 from conclave.loading.versions.version import Version, conflict
 
 HOOKS = ("is_leader", "leader_of", "term_of", "is_rightful", "forget", "wake")
@@ -57,12 +64,10 @@ class Copy:
         self.namespace: dict[str, Any] = {}
         self._replacements: dict[int, object] = {}
         """By the ``id`` of a type, a class or a function of the version, what stands for it."""
-        for name, value in version.globals.items():
-            if is_shared_type(value) and is_shared_type(types.get(name)) and types[name] is not value:
-                self._require_same_methods(value, types[name])
-                self._replacements[id(value)] = types[name]
+        self._share_types(types)
         self._reject_other_environment()
         self.model: type[Election] = self._execute()
+        self._require_nothing_stale()
 
     def name_of(self, member: str) -> str:
         return self.names.get(member, member)
@@ -109,16 +114,44 @@ class Copy:
             methods = [inspect.getattr_static(one.model, name, None) for one in (version, newest)]
             is_method = any(isinstance(method, FunctionType) for method in methods) and not name.startswith("__")
             is_free = name in HOOKS or name in _OF_NEWEST or not version.is_of_environment(name)
-            if is_method and not is_free and _syntax(methods[0]) != _syntax(methods[1]):
+            if is_method and not is_free and syntax_of(methods[0]) != syntax_of(methods[1]):
                 problem = f"{name} is a part of the environment, and differs"
                 raise conflict(problem, f"give both the same {name}", name, version, newest)
 
-    def _require_same_methods(self, own: Any, shared: Any) -> None:
-        for name, method in vars(own).items() if isinstance(own, type) else ():
-            is_written = isinstance(method, FunctionType) and method.__code__.co_filename == inspect.getfile(own)
-            if is_written and _syntax(method) != _syntax(getattr(shared, name, None)):
-                problem = f"the type {own.__name__} is shared, but its method {name} differs"
-                raise conflict(problem, "make it a method of the model", None, self.version, self._later[-1])
+    def _share_types(self, later: Mapping[str, Any]) -> None:
+        """A class that differs stays the version's own, unless its values are stored or sent."""
+        version = self.version
+        stored = stored_classes(version.default)
+        nested = {name: owner.members[name] for name in version.members if (owner := self._owner(name))}
+        pairs = [(own, later.get(name), False) for name, own in version.globals.items() if is_shared_type(own)]
+        pairs += [(own, nested.get(name), True) for name, own in version.members.items() if isinstance(own, type)]
+        grown = []
+        for own, shared, is_nested in pairs:
+            if isinstance(own, Record) and isinstance(shared, Record):
+                self._replacements[id(own)] = shared
+            if not (isinstance(own, type) and isinstance(shared, type)) or own is shared:
+                continue
+            member = changed_member(own, shared)
+            is_needed = own in stored or is_nested
+            if member is not None and is_needed:
+                problem = f"the type {own.__name__} is shared, but its {member} is gone or differs"
+                remedy = "add members at the end, and move anything else that differs into the model"
+                raise conflict(problem, remedy, own.__name__, version, self._later[-1])
+            if is_needed or (member is None and not has_grown(own, shared)):
+                self._replacements[id(own)] = shared
+                grown += [own] * has_grown(own, shared)
+        require_named_members(version, grown)
+
+    def _require_nothing_stale(self) -> None:
+        """A value that the execution has missed would equal no value of the shared type, or read the wrong version."""
+        classes = {id(base) for base in self.version.classes}
+        copies = [self._replacements[key] for key in classes]
+        shared = {id(value) for value in self._replacements.values()} - {*map(id, copies)}
+        for value in reached(copies, lambda one: isinstance(one, type) and id(one) in shared):
+            if isinstance(value, type) and id(value) in self._replacements:
+                problem = f"a constant or a function of the {self.version.release} version hides {value.__name__}"
+                remedy = f"define it at the top of the file that defines {value.__name__}, or of that of the model"
+                raise ModelMistake(problem, remedy, self.version.position())
 
     # The execution.
 
@@ -130,7 +163,7 @@ class Copy:
 
         classes = {base: _inherited(base, version) for base in version.classes}
         renaming = Renaming(self.names | _unmangled(self.names, version.classes), self._plain_calls, classes)
-        modules = [*map(self._parsed, version.modules)]
+        modules = version.sources
         renaming.follow_model(modules)
         for module in modules:
             own = renaming.definitions(module)
@@ -140,21 +173,19 @@ class Copy:
             renamed = (edit for edit in renaming.edits(module) if edit.line not in cleared)
             self._execute_module(module, edited(module.lines, [*whole, *renamed]), {cls.name for cls in own})
 
-        # The newest version's methods of the environment serve in place of these.
+        # The newest version's methods of the environment and of the parties serve in place of these.
         for base in version.classes:
             for name in (self._plain_calls & vars(base).keys()) - {*self.chosen}:
                 delattr(self._replacements[id(base)], self.names[name])
         return self._replacements[id(version.model)]
 
-    def _parsed(self, module: ModuleType) -> Module:
-        text = inspect.getsource(module)
-        file = self.version.shown_file(inspect.getfile(module))
-        return Module(file, text.encode().splitlines(keepends=True), ast.parse(text), vars(module))
-
     @property
     def _plain_calls(self) -> set[str]:
         """The methods that a step calls by their old names."""
-        return {*self.chosen, *filter(self.version.is_of_environment, self.names)}
+        version = self.version
+        shared = (name for name in version.rules if name in self.names and not version.is_of_node(name))
+        replaced = (name for name in shared if any(name in other.rules for other in self._later))
+        return {*self.chosen, *replaced, *filter(version.is_of_environment, self.names)}
 
     def _edits_of(self, statement: ast.stmt, lines: list[bytes]) -> Iterator[Edit]:
         """Share a declaration, or take the decorators from a property or from a rule that another one stands for."""
@@ -169,7 +200,7 @@ class Copy:
             case ast.FunctionDef(name=name, decorator_list=[first, *_]) if self._loses_mark(name):
                 yield from cleared(first.lineno, statement.lineno - 1)
             case ast.ClassDef(name=name, decorator_list=decorators) if self._owner(name) is not None:
-                first_line = min(part.lineno for part in (statement, *decorators))
+                first_line = min([statement.lineno, *(part.lineno for part in decorators)])
                 yield from cleared(first_line, statement.end_lineno, f"{indent}{name} = {_SHARE}({name!r}, None)")
             case ast.Assign(targets=[ast.Name(id="__proof__")]):
                 yield from cleared(statement.lineno, statement.end_lineno, f"{indent}pass")
@@ -196,7 +227,8 @@ class Copy:
     def _execute_module(self, module: Module, text: str, own: Collection[str]) -> None:
         """Execute the classes and functions again, and each assignment that names something new. Nothing else runs."""
         originals = module.namespace
-        namespace = {name: self._replacements.get(id(value), value) for name, value in originals.items()}
+        namespace = vars(copy := ModuleType(originals["__name__"]))
+        namespace |= {name: self._substitute(value) for name, value in originals.items()}
         namespace[_SHARE] = self._share
 
         def is_wanted(statement: ast.stmt) -> bool:
@@ -206,7 +238,9 @@ class Copy:
             is_stale = any(namespace.get(name) is not originals.get(name) for name in names)
             if isinstance(statement, ast.ClassDef):
                 value = originals.get(statement.name)
-                is_open = is_shared_type(value) and id(value) not in self._replacements
+                is_open = id(value) not in self._replacements and not (
+                    isinstance(value, type) and issubclass(value, Model)
+                )
                 return statement.name in own or (is_open and is_stale)
             targets = statement.targets if isinstance(statement, ast.Assign) else [getattr(statement, "target", None)]
             is_open = all(id(originals.get(getattr(one, "id", ""))) not in self._replacements for one in targets)
@@ -214,17 +248,13 @@ class Copy:
 
         execute_as(module.file, text, namespace, is_wanted)
         for name, value in originals.items():
-            if namespace[name] is not value and (isinstance(value, FunctionType | type) or is_shared_type(value)):
+            if namespace[name] is not value and value is not None and type(value) not in (bool, int, float, str):
                 self._replacements.setdefault(id(value), namespace[name])
+        self._replacements[id(originals)] = copy
         self.namespace |= namespace
 
-
-def is_shared_type(value: object) -> bool:
-    """Return whether a global is a kind of value that versions share by its name."""
-    if isinstance(value, type) and not issubclass(value, Model):
-        is_record = is_dataclass(value) or (issubclass(value, tuple) and hasattr(value, "_fields"))
-        return (is_record or issubclass(value, Enum)) and not value.__module__.startswith("conclave.language")
-    return isinstance(value, Record) or get_origin(value) is not None
+    def _substitute(self, value: object) -> object:
+        return self._replacements.get(id(vars(value) if type(value) is ModuleType else value), value)
 
 
 def _without_value(value: ast.expr) -> Edit:
@@ -241,11 +271,3 @@ def _unmangled(names: Mapping[str, str], classes: Sequence[type]) -> dict[str, s
     prefixes = [f"_{cls.__name__.lstrip('_')}" for cls in classes]
     private = ((prefix, name) for prefix in prefixes for name in names if name.startswith(f"{prefix}__"))
     return {name.removeprefix(prefix): names[name].removeprefix(prefix) for prefix, name in private}
-
-
-def _syntax(method: object) -> str:
-    """Return the same text for two methods that differ at most in their layout."""
-    if not isinstance(method, FunctionType):
-        return repr(method)
-    source = inspect.getsource(method)
-    return ast.dump(ast.parse(f"if True:\n{source}" if source[0].isspace() else source))

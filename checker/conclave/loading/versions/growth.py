@@ -77,7 +77,7 @@ def _new_kinds(earlier: Type, later: Type, value: str, constants: dict[str, Any]
             if any(_new_kinds(earlier.domain, later.domain, value, constants)):
                 yield Difference("a Map has other keys", is_of_size=True)
             yield from _in_container(earlier.element_type, later.element_type, f"{value}.values()", constants)
-        case (SetType(), SetType()) | (BagType(), BagType()) | (FifoType(), FifoType()):
+        case (SetType() | BagType() | FifoType(), SetType() | BagType() | FifoType()) if type(earlier) is type(later):
             if any(getattr(earlier, size, 0) != getattr(later, size, 0) for size in ("most", "capacity")):
                 yield Difference(f"they are {earlier}, and {later}", is_of_size=True)
             yield from _in_container(earlier.element_type, later.element_type, value, constants)

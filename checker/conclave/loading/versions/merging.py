@@ -1,5 +1,6 @@
 """Derives the class of a rolling upgrade from its versions, or refuses to mix them."""
 
+import inspect
 from collections.abc import Iterator, Mapping, Sequence
 from copy import copy as shallow_copy
 from itertools import combinations, pairwise
@@ -22,6 +23,8 @@ from conclave.language.rules import DEFAULT_FAIRNESS, RuleKind
 from conclave.loading.versions.copying import HOOKS, Copy
 from conclave.loading.versions.dispatch import chosen_method, dropping_rules, guarded_rules
 from conclave.loading.versions.growth import Difference, differences
+from conclave.loading.versions.shared_types import syntax_of
+from conclave.loading.versions.uses import require_calls_for_own_node
 from conclave.loading.versions.version import Version, conflict
 from conclave.semantics.interpreter.subject import Traits
 
@@ -36,6 +39,7 @@ class Merge:
         self.versions = versions
         for version in versions:
             _require_plain_election(version)
+            require_calls_for_own_node(version)
         for earlier, later in combinations(versions, 2):
             _require_same_settings(earlier, later)
             _require_growth(earlier, later, earlier.default, later.default, has_defaults=True)
@@ -57,7 +61,8 @@ class Merge:
         like_newest = {name: vars(newest)[name] for name in ("__module__", "__firstlineno__") if name in vars(newest)}
         variables = {name: variable for copy in self._copies for name, variable in copy.variables.items()}
         bases = newest, *(copy.model for copy in self._copies)
-        declared = variables | dict(self._times()) | dict.fromkeys(self._later_conditions())
+        declared: dict[str, Any] = variables | dict(self._times()) | dict.fromkeys(self._later_conditions())
+        declared["claims"] = inspect.getattr_static(newest, "claims")  # else an older one would hide the default
         united = type(newest.__name__, bases, like_newest | declared)
         merged = type(newest.__name__, (united,), like_newest | dict(self._methods(united)))
 
@@ -84,7 +89,7 @@ class Merge:
             copy = self._copy_of(version)
             base, names = (version.model, {}) if copy is None else (copy.model, copy.names)
             yield from guarded_rules(version, base, names, versions[k + 1 :])
-            yield from dropping_rules(version, copy, versions, united)
+            yield from dropping_rules(version, versions, self._copies, united)
         faults = (name for one in versions for name, rule in one.rules.items() if _is_own_fault(one, rule))
         hooks = (name for name in HOOKS if any(name in version.members for version in versions))
         for name in dict.fromkeys([*hooks, *faults]):
@@ -168,6 +173,11 @@ def _require_same_settings(earlier: Version, later: Version) -> None:
             raise conflict(f"their {word} differs", "give both the same", name, earlier, later)
     if ("leader_of" in earlier.members) != ("leader_of" in later.members):
         raise conflict("only one of them defines leader_of", "define it in both", "leader_of", earlier, later)
+    for name in (name for name, rule in earlier.rules.items() if name in later.rules and rule.subject is None):
+        is_alike = syntax_of(earlier.function(name)) == syntax_of(later.function(name))
+        if not is_alike and earlier.actor(name) is None:
+            remedy = "give it a parameter for the node that takes the step, or make it the same in both"
+            raise conflict(f"the rule {name} differs, but belongs to no node", remedy, name, earlier, later)
 
 
 def _require_growth(earlier: Version, later: Version, old: Model, new: Model, has_defaults: bool) -> None:
@@ -198,7 +208,7 @@ def _type_of(model: Model, name: str) -> Any:
 
 def _differences(old: Model, new: Model, network: str) -> Iterator[str]:
     """A handler without ``at=`` serves all receivers that no other names, so these names must agree, too."""
-    for key in ("capacity", "is_open", "overtakes", "node"):
+    for key in ("capacity", "is_open", "order", "losses", "duplicates", "node"):
         if len({str(getattr(one.networks[network], key)) for one in (old, new)}) > 1:
             yield key
     served = [{i for rule in one.rules if rule.network == network for i in rule.receivers or ()} for one in (old, new)]

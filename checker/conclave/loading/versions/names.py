@@ -43,7 +43,7 @@ def _of_revision(name: str, commit: str, path: str) -> ModelVersion:
     """The other arguments tell apart what the name means at different times."""
     stack = ExitStack()
     owner = os.getpid()
-    atexit.register(lambda: os.getpid() == owner and stack.close())  # a fork must leave the files to its parent
+    atexit.register(lambda: stack.close() if os.getpid() == owner else None)  # a fork leaves the files to its parent
     return stack.enter_context(load_version(name))
 
 

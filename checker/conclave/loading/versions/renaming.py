@@ -5,6 +5,7 @@ declaration, a parameter to which that is passed, or another name for one of the
 """
 
 import ast
+import inspect
 import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
@@ -56,7 +57,7 @@ class Renaming:
         return [node for node in classes if self._class_named(module, node.name) is not None]
 
     def _class_named(self, module: Module, name: str) -> type | None:
-        value = _value_of(module, name)
+        value = value_of(module, name)
         return value if isinstance(value, type) and value in self.classes else None
 
     def follow_model(self, modules: Sequence[Module]) -> None:
@@ -66,8 +67,9 @@ class Renaming:
         work: list[tuple[Module, _Function, int]] = []
         for module in modules:
             for part in (part for cls in self.definitions(module) for part in _functions_of_model(cls)):
-                found = free.get(id(_value_of(module, part.id))) if isinstance(part, ast.Name) else (module, part)
-                work += [(*found, 0)] if found else []
+                found = free.get(id(value_of(module, part.id))) if isinstance(part, ast.Name) else (module, part)
+                is_in_steps = getattr(part, "name", "") != "check_parameters"
+                work += [(*found, 0)] if found and is_in_steps else []
 
         for module, function, place in work:  # the list grows during the loop
             known = self._models.setdefault(function, set())
@@ -75,26 +77,36 @@ class Renaming:
             if place >= len(parameters) or parameters[place] in known:
                 continue
             known |= _aliases(function, parameters[place])
+            self._require_in_sight(module, function, known)
             for call, position, keyword in _calls_with(function, known):
                 name = ast.unparse(call.func)
-                if found := free.get(id(_value_of(module, name))):
+                if found := free.get(id(value_of(module, name))):
                     places = [argument.arg for argument in found[1].args.args]
                     work.append((*found, places.index(keyword) if keyword in places else position))
-                elif not isinstance(_value_of(module, name.rpartition(".")[0]), type):  # else a method of a base
+                elif not (position == 0 and _is_method_of_base(module, name)):
                     self._require_no_member(module, call)
 
+    def _require_in_sight(self, module: Module, function: _Function, known: Collection[str]) -> None:
+        for node, parent in parents_in(function).items():
+            if isinstance(node, ast.Name) and node.id in known and isinstance(node.ctx, ast.Load):
+                is_alias = isinstance(parent, ast.AnnAssign | ast.NamedExpr | ast.Assign)
+                targets = getattr(parent, "targets", [getattr(parent, "target", node)])
+                is_followed = is_alias or isinstance(parent, ast.Attribute | ast.Call | ast.keyword)
+                if not (is_followed and all(isinstance(target, ast.Name) for target in targets)):
+                    raise _out_of_sight("this expression", module, node)
+
     def _require_no_member(self, module: Module, call: ast.Call) -> None:
-        """The function is in none of the modules, so its text stays as it is."""
-        first = ast.unparse(call.func)
-        callee = _value_of(module, first)
-        position = Position(module.file, call.lineno, call.col_offset + 1)
+        """The function is not at the top of one of the modules, so its text stays as it is."""
+        name = ast.unparse(call.func)
+        callee = value_of(module, name)
         if isinstance(callee, FunctionType):
-            read = _names_reached(callee) & self.names.keys() - {*self.chosen}
-        else:  # a built-in reads no member, and anything else might
-            read = set() if first in ("type", "super", "isinstance", "getattr") or isinstance(callee, type) else {"it"}
-        if read:
-            problem = f"{ast.unparse(call.func)} is given the model, and would read {min(read)} of the newest version"
-            raise ModelMistake(problem, "make that function a method, or move it into the file of the model", position)
+            is_harmless = not _names_reached(callee) & self.names.keys() - {*self.chosen}
+        elif name in ("getattr", "hasattr"):
+            is_harmless = isinstance(call.args[1], ast.Constant) and call.args[1].value not in self.names
+        else:
+            is_harmless = name in ("type", "super", "isinstance")
+        if not is_harmless:
+            raise _out_of_sight(name, module, call)
 
     def edits(self, module: Module) -> Iterator[Edit]:
         """Yield the edits of one module. Requires ``follow_model``."""
@@ -102,12 +114,11 @@ class Renaming:
         for function in (node for node in ast.walk(tree) if isinstance(node, _Function)):
             models = self._models.get(function, ())
             for node in ast.walk(function):
-                is_member = isinstance(node, ast.Attribute) and getattr(node.value, "id", None) in models
+                is_member = isinstance(node, ast.Attribute) and _owner_of(node) in models
                 if isinstance(node, ast.Attribute) and is_member and node.attr not in self.chosen:
                     yield from self._at_end(node, node.attr)
         for node in ast.walk(tree):
-            is_named = isinstance(node, ast.Attribute) and isinstance(node.value, ast.Name)
-            if isinstance(node, ast.Attribute) and is_named and node.attr in self.names:
+            if isinstance(node, ast.Attribute) and node.attr in self.names:
                 owner = self._class_named(module, ast.unparse(node.value))
                 if owner is not None and node.attr in {*vars(owner), *self.classes[owner]}:
                     yield from self._at_end(node, node.attr)
@@ -167,10 +178,34 @@ def _functions_of_model(cls: ast.ClassDef) -> Iterator[_Function | ast.Name]:
                 yield part
 
 
-def _value_of(module: Module, name: str) -> Any:
+def value_of(module: Module, name: str) -> Any:
     """Return the global with a dotted name, or None."""
     first, *attributes = name.split(".")
     return reduce(lambda owner, part: getattr(owner, part, None), attributes, module.namespace.get(first))
+
+
+def parents_in(root: ast.AST) -> dict[ast.AST, ast.AST]:
+    return {child: node for node in ast.walk(root) for child in ast.iter_child_nodes(node)}
+
+
+def _owner_of(attribute: ast.Attribute) -> str:
+    """Return ``m`` for ``m.x`` and for ``type(m).x``."""
+    match attribute.value:
+        case ast.Name(name) | ast.Call(ast.Name("type"), [ast.Name(name)]):
+            return name
+    return ""
+
+
+def _is_method_of_base(module: Module, name: str) -> bool:
+    owner, _, method = name.rpartition(".")
+    base = value_of(module, owner)
+    return isinstance(base, type) and isinstance(inspect.getattr_static(base, method, None), FunctionType)
+
+
+def _out_of_sight(taker: str, module: Module, node: ast.expr) -> ModelMistake:
+    problem = f"{taker} is given the model, and might read a member of the newest version"
+    remedy = "give the model only to functions at the top of a file, or use a method"
+    return ModelMistake(problem, remedy, Position(module.file, node.lineno, node.col_offset + 1))
 
 
 def _aliases(function: _Function, name: str) -> set[str]:

@@ -1,10 +1,13 @@
 """What the merge of versions asks of one model class."""
 
+import ast
 import inspect
 import sys
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass
 from functools import cached_property
+from importlib.util import decode_source
+from pathlib import Path
 from types import FunctionType, ModuleType
 from typing import Any
 
@@ -20,6 +23,8 @@ from conclave.language.model import Model
 from conclave.language.params import Parameter
 from conclave.language.party import Parties
 from conclave.language.rules import Pace
+from conclave.loading.versions.renaming import Module
+from conclave.loading.versions.shared_types import is_written_in
 
 
 @dataclass(frozen=True)
@@ -36,8 +41,32 @@ class Version:
         return [base for base in reversed(self.model.__mro__[:-1]) if not is_environment_class(base)]
 
     @cached_property
-    def modules(self) -> list[ModuleType]:
-        return list(dict.fromkeys(sys.modules[base.__module__] for base in self.classes))
+    def namespaces(self) -> list[dict[str, Any]]:
+        """The globals of the modules of these classes and of the user's other modules, each after those it imports."""
+        found: dict[int, dict[str, Any]] = {}
+        seen: set[int] = set()
+        homes = {id(home): home for home in (vars(sys.modules[base.__module__]) for base in self.classes)}
+
+        def visit(namespace: dict[str, Any]) -> None:
+            seen.add(id(namespace))
+            for home in filter(None, map(_home_of, namespace.values())):
+                is_own = id(home) in homes or (is_written_in(home.get("__file__")) and not _is_shipped(home))
+                if is_own and id(home) not in seen:
+                    visit(home)
+            found[id(namespace)] = namespace
+
+        for home in homes.values():
+            visit(home)
+        return [*found.values()]
+
+    @cached_property
+    def sources(self) -> list[Module]:
+        return [*map(self._parsed, self.namespaces)]
+
+    def _parsed(self, namespace: dict[str, Any]) -> Module:
+        text = decode_source(Path(namespace["__file__"]).read_bytes())
+        file = self.shown_file(namespace["__file__"])
+        return Module(file, text.encode().splitlines(keepends=True), ast.parse(text), namespace)
 
     @cached_property
     def members(self) -> dict[str, Any]:
@@ -46,12 +75,12 @@ class Version:
         return {name: member for name, member in members.items() if not self._is_added(member)}
 
     def _is_added(self, member: object) -> bool:
-        files = {module.__file__ for module in self.modules}
+        files = {sys.modules[base.__module__].__file__ for base in self.classes}
         return isinstance(member, FunctionType) and member.__code__.co_filename not in files
 
     @cached_property
     def globals(self) -> dict[str, Any]:
-        return {name: value for module in self.modules for name, value in vars(module).items()}
+        return {name: value for namespace in self.namespaces for name, value in namespace.items()}
 
     def is_of_environment(self, name: str) -> bool:
         """Return whether a name is Conclave's, whether or not the version defines it anew, unless as a rule."""
@@ -106,12 +135,33 @@ class Version:
             return self.arguments(name)[0]
         return None if rule.subject is None else rule.parameters[rule.subject].name
 
+    def is_of_node(self, name: str) -> bool:
+        """Return whether a node may take a step of a rule."""
+        rule = self.rules[name]
+        if rule.network is not None:
+            return rule.receivers is None or 0 in rule.receivers
+        return rule.subject is not None and 0 in rule.parameters[rule.subject].type
+
     def position(self, name: str | None = None) -> Position | None:
         """Return where the version defines a name, or else its class."""
         owners: Iterator[type] = (base for base in reversed(self.classes) if name in vars(base))
         owner = next(owners, None)
         found = class_position(self.model) if owner is None or name is None else member_position(owner, name)
         return found and Position(self.shown_file(found.file), found.line, found.column)
+
+
+def _home_of(value: object) -> dict[str, Any] | None:
+    """Return the globals of a module, or of the one that defines a function or a class."""
+    if isinstance(value, type):
+        module = sys.modules.get(value.__module__)
+        return vars(module) if module and vars(module).get(value.__name__) is value else None
+    if isinstance(value, FunctionType):
+        return value.__globals__
+    return vars(value) if type(value) is ModuleType else None
+
+
+def _is_shipped(namespace: dict[str, Any]) -> bool:
+    return bool(namespace["__name__"].partition(".")[0] == "conclave")
 
 
 def conflict(problem: str, remedy: str, name: str | None, earlier: Version, later: Version) -> ModelMistake:
