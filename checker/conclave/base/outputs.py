@@ -38,6 +38,7 @@ class FileKind(Enum):
     CERTIFICATE = "a certificate", r"; Conclave certificate"
     UMB = "an archive in UMB", r'index\.json\x00.{501}\{"format-version"'
     LEMMAS = "a lemma file", r'"""Lemmas that Conclave has found'
+    TLA = "an export to TLA+", r"\\\* Written by conclave export"
     NEW_SUITE = "a new suite", r"(?!)"  # users edit their suites, so none is replaced
 
     def __init__(self, noun: str, pattern: str) -> None:

@@ -1,0 +1,250 @@
+"""Terms of TLA+, their layout, and names."""
+
+import json
+import re
+from collections import Counter
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import dataclass
+from enum import IntEnum
+from functools import cache
+
+from conclave.base.errors import UsageError
+
+WIDTH = 110
+_MAX_REPEATED = 44
+"""A longer term that occurs twice gets a name."""
+
+
+class Inexpressible(UsageError):
+    """TLA+ or TLC lacks a feature."""
+
+
+class Level(IntEnum):
+    """How tightly a term binds."""
+
+    LOOSE = 0
+    JUNCTION = 1
+    RELATION = 2
+    ARITHMETIC = 3
+    ATOM = 4
+
+
+@dataclass(frozen=True, eq=False)
+class Term:
+    """Equal terms are one object. A newline in ``parts`` is a space if the term fits its line.
+
+    needs: the level below which an operand gets parentheses.
+    bullet: the operator, if the parts are a conjunction or a disjunction.
+    """
+
+    parts: tuple[str | Term, ...]
+    level: Level
+    needs: Level
+    bullet: str
+    is_literal: bool
+
+    @property
+    def operands(self) -> list[Term]:
+        return [part for part in self.parts if isinstance(part, Term)]
+
+
+_term = cache(Term)
+
+
+def atom(*parts: str | Term, needs: Level = Level.LOOSE, is_literal: bool = False) -> Term:
+    return _term(parts, Level.ATOM, needs, "", is_literal)
+
+
+def literal(value: bool | int | str) -> Term:
+    if isinstance(value, bool):
+        return atom(str(value).upper(), is_literal=True)
+    if isinstance(value, str):  # TLC reads only ASCII, and few escapes
+        plain = re.sub(r"[^ -~]|<(?=U\+)", lambda found: f"<U+{ord(found[0]):04X}>", value)
+        return atom(json.dumps(plain), is_literal=True)
+    if abs(value) >= 1 << 31:
+        raise Inexpressible(f"a step or a type needs the number {value}, but those of TLC have 32 bits")
+    return atom(f"({value})" if value < 0 else str(value), is_literal=True)
+
+
+TRUE = literal(True)
+FALSE = literal(False)
+NONE = atom("None", is_literal=True)
+
+
+def listed(opening: str, items: Iterable[Term], closing: str, separator: str = ",") -> Term:
+    parts = [part for item in items for part in (f"{separator}\n{' ' * len(opening)}", item)][1:]
+    return atom(opening, *parts, closing)
+
+
+def call(name: str, *arguments: Term) -> Term:
+    return listed(f"{name}(", arguments, ")")
+
+
+def selected(base: Term, *selector: str | Term) -> Term:
+    return atom(base, *selector, needs=Level.ATOM)
+
+
+def relation(a: Term, operator: str, b: Term) -> Term:
+    if operator == "=" and a.is_literal and b.is_literal:
+        return literal(a is b)
+    if operator == "=" and b in (TRUE, FALSE):
+        return a if b is TRUE else negation(a)
+    return _term((a, f" {operator} ", b), Level.RELATION, Level.ARITHMETIC, "", False)
+
+
+def assignment(variable: Term, value: Term) -> Term:
+    """TLC gives a variable its value only in this form, so it is not simplified."""
+    return _term((variable, " = ", value), Level.RELATION, Level.ARITHMETIC, "", False)
+
+
+def arithmetic(a: Term, operator: str, b: Term) -> Term:
+    return _term((a, f" {operator} ", b), Level.ARITHMETIC, Level.ATOM, "", False)
+
+
+def plus(a: Term, number: int) -> Term:
+    return arithmetic(a, "+" if number > 0 else "-", literal(abs(number))) if number else a
+
+
+def prefixed(operator: str, operand: Term) -> Term:
+    return _term((operator, operand), Level.RELATION, Level.ATOM, "", False)
+
+
+_OPPOSITES = {" = ": "#", " # ": "=", " < ": ">=", " <= ": ">", " >= ": "<", " > ": "<=", r" \in ": r"\notin"}
+
+
+def negation(term: Term) -> Term:
+    match term.parts:
+        case ("~", Term() as operand):
+            return operand
+        case (Term() as a, str() as operator, Term() as b) if operator in _OPPOSITES:
+            return relation(a, _OPPOSITES[operator], b)
+    return literal(term is FALSE) if term.is_literal else prefixed("~", term)
+
+
+def _junction(bullet: str, unit: Term, terms: Iterable[Term]) -> Term:
+    flat = (part for term in terms for part in (term.operands if term.bullet == bullet else [term]))
+    parts = tuple(part for part in dict.fromkeys(flat) if part is not unit)
+    if negation(unit) in parts:
+        return negation(unit)
+    return _term(parts, Level.JUNCTION, Level.RELATION, bullet, False) if parts[1:] else (*parts, unit)[0]
+
+
+def conjunction(*terms: Term) -> Term:
+    return _junction("/\\", TRUE, terms)
+
+
+def disjunction(*terms: Term) -> Term:
+    return _junction("\\/", FALSE, terms)
+
+
+def choice(condition: Term, then: Term, otherwise: Term) -> Term:
+    if condition.is_literal or then is otherwise:
+        return then if condition is TRUE else otherwise
+    if {then, otherwise} == {TRUE, FALSE}:
+        return relation(condition, "=", then)
+    return loose("IF ", condition, "\nTHEN ", then, "\nELSE ", otherwise)
+
+
+def loose(*parts: str | Term) -> Term:
+    return _term(parts, Level.LOOSE, Level.LOOSE, "", False)
+
+
+def as_value(condition: Term) -> Term:
+    """TLC would take each case of a condition in an action for a step of its own, unless it is compared."""
+    if condition.level >= Level.RELATION:
+        return condition
+    return _term((condition, " = TRUE"), Level.RELATION, Level.ATOM, "", False)
+
+
+class Names:
+    """Gives out identifiers. TLA+ has one scope for all of them."""
+
+    def __init__(self, reserved: Iterable[str]) -> None:
+        self._taken = {*reserved}
+
+    def new(self, text: str) -> str:
+        wish = identifier(text)
+        name = next(one for k in range(1, 1 << 30) if (one := wish if k == 1 else f"{wish}_{k}") not in self._taken)
+        self._taken.add(name)
+        return name
+
+    def temporaries(self) -> Iterator[str]:
+        return (name for k in range(1, 1 << 30) if (name := f"t{k}") not in self._taken)
+
+
+def identifier(text: str) -> str:
+    """Keywords and the steps of proofs are in capitals, and an identifier needs a letter."""
+    plain = re.sub(r"[^\x00-\x7f]", lambda found: f"u{ord(found[0]):X}", text)
+    name = re.sub(r"\W+", "_", plain).rstrip("_")
+    return name if re.match(r"(?![WS]F_)\w*[a-z]", name) else f"the_{name}"
+
+
+def comment(text: str) -> str:
+    return "\n".join(f"\\* {line}".rstrip() for line in text.splitlines() or [""])
+
+
+def with_sharing(body: Term, names: Names) -> Term:
+    r"""Name the long terms that occur twice. TLC evaluates a ``LET`` at each use, but ``\E t \in {value}`` once."""
+    order = _operands_first(body)
+    uses = Counter(operand for term in order for operand in term.operands)
+    fresh = names.temporaries()
+    new: dict[Term, Term] = {}
+    depth: dict[Term, int] = {}
+    layers: dict[int, list[Term]] = {}
+    for term in order:
+        parts = tuple(new[part] if isinstance(part, Term) else part for part in term.parts)
+        new[term] = _term(parts, term.level, term.needs, term.bullet, term.is_literal)
+        depth[term] = max((depth[operand] for operand in term.operands), default=0)
+        if uses[term] > 1 and len(_flat(new[term])) > _MAX_REPEATED:
+            depth[term] += 1
+            name = next(fresh)
+            layers.setdefault(depth[term], []).append(atom(rf"{name} \in {{", new[term], "}"))
+            new[term] = atom(name)
+    bindings = [part for k in sorted(layers) for part in (listed(r"\E ", layers[k], " :"), "\n")]
+    return loose(*bindings, "  ", new[body]) if bindings else body
+
+
+def _operands_first(root: Term) -> Sequence[Term]:
+    order: dict[Term, None] = {}
+
+    def visit(term: Term) -> None:
+        if term not in order:
+            for operand in term.operands:
+                visit(operand)
+            order[term] = None
+
+    visit(root)
+    return [*order]
+
+
+@cache
+def _flat(term: Term) -> str:
+    texts = [re.sub(r"\n *", " ", part) if isinstance(part, str) else _operand(term, part) for part in term.parts]
+    return (f" {term.bullet} " if term.bullet else "").join(texts)
+
+
+def _operand(term: Term, part: Term) -> str:
+    return f"({_flat(part)})" if part.level < term.needs else _flat(part)
+
+
+def layout(term: Term, column: int) -> str:
+    """Return the text of a term that begins in a column. The columns of bullets are a part of the syntax."""
+    if column + len(_flat(term)) <= WIDTH or len(_flat(term)) <= _MAX_REPEATED:
+        return _flat(term)
+    newline = "\n" + " " * column
+    if term.bullet:
+        return newline.join(f"{term.bullet} {layout(part, column + 3)}" for part in term.operands)
+    text = " " * column
+    for part in term.parts:
+        start = len(text) - text.rfind("\n") - 1
+        if isinstance(part, str):
+            text += part.replace("\n", newline)
+        else:
+            text += f"({layout(part, start + 1)})" if part.level < term.needs else layout(part, start)
+    return text[column:]
+
+
+def definition(head: str, body: Term, remark: str = "") -> str:
+    is_short = len(head) + 4 + len(_flat(body)) <= WIDTH
+    text = f"{head} == {_flat(body)}" if is_short else f"{head} ==\n  {layout(body, 2)}"
+    return f"{comment(remark)}\n{text}" if remark else text
