@@ -15,6 +15,7 @@ from conclave.command.tla.syntax import (
     choice,
     conjunction,
     disjunction,
+    fragment,
     listed,
     literal,
     negation,
@@ -39,7 +40,7 @@ from conclave.command.tla.values import (
 from conclave.language.data.data_types import WideSetType
 from conclave.language.data.ever_sent import SentSetType
 from conclave.language.data.types import Type
-from conclave.semantics.transitions.expr import Expr, Op, Sort, cell_of
+from conclave.semantics.transitions.expr import Expr, Op, Sort, cell_of, is_minimum
 from conclave.semantics.transitions.system import TransitionSystem
 
 _INFIX = {Op.ADD: "+", Op.SUB: "-", Op.MUL: "*", Op.FLOORDIV: r"\div", Op.MOD: "%"}
@@ -201,6 +202,8 @@ class Translator:
         if expr.op is Op.NARROW:
             return self.value(first, codec)
         values = [self.value(case, codec) for case in cases]
+        if codec.is_number and is_minimum(expr):
+            return call("Min", *values)
         if expr.op is Op.ITE:
             return choice(self.truth(first), *values)
         tests = (self.truth(self._system.terms.eq(first, self._system.terms.int(k))) for k in range(1, len(cases)))
@@ -229,8 +232,8 @@ class Translator:
             typ, cells = self._system.places[name]
             changes = [*self._changes(typ, atom(own), (), cells, updates)] if name in changed else []
             if changes and changes[0][0]:
-                entries = listed("", (atom("!", *path, " = ", value) for path, value in changes), "")
-                parts.append(assignment(atom(f"{own}'"), atom(f"[{own} EXCEPT ", entries, "]")))
+                entries = (fragment("!", *path, " = ", value) for path, value in changes)
+                parts.append(assignment(atom(f"{own}'"), listed(f"[{own} EXCEPT ", entries, "]")))
             elif changes:
                 parts.append(assignment(atom(f"{own}'"), changes[0][1]))
         kept = [atom(own) for name, own in self.variables.items() if name not in changed]

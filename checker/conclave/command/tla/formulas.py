@@ -5,11 +5,11 @@ from typing import NamedTuple
 from conclave.command.tla.actions import Actions
 from conclave.command.tla.fairness import idles
 from conclave.command.tla.syntax import (
-    FALSE,
     TRUE,
     Inexpressible,
     Term,
     atom,
+    call,
     conjunction,
     definition,
     disjunction,
@@ -23,7 +23,6 @@ from conclave.language.formulas import formula as logic
 from conclave.language.formulas.formula import Formula, is_ctl, is_propositional
 from conclave.language.properties import NO_MODEL_ERROR, Property, Scope, TemporalProperty, is_checked_if_enabled
 from conclave.semantics.traces.step_properties import Refinement
-from conclave.semantics.transitions.expr import Expr
 from conclave.semantics.transitions.system import Predicate
 
 
@@ -42,13 +41,12 @@ class PropertyWriter:
         self._system = actions.system
         self._atoms: dict[logic.Atom, Term] = {}
         self._scopes: dict[Scope, Term] = {Scope.ALWAYS: TRUE}
-        self._failures: list[Expr] = []
-        self.definitions: list[str] = []
+        remark = "The same as _x. Without it, TLC may take a condition on the state for a constant."
+        self.definitions = [definition("Now(_x)", atom("_x = (vars = vars)"), remark)]
 
     def _define(self, name: str, body: Term, remark: str = "") -> str:
         own = self._actions.names.new(name)
-        # TLC refuses a property that does not read the state.
-        body = atom("vars = vars" if body is TRUE else "vars # vars") if body in (TRUE, FALSE) else body
+        body = call("Now", body) if body.is_literal else body
         self.definitions.append(definition(own, body, remark.partition("\n\n")[0]))
         return own
 
@@ -73,11 +71,14 @@ class PropertyWriter:
             self._scopes[scope] = atom(self._define(f"is_{scope.value}", at_rest, remark))
         return self._scopes[scope]
 
-    def temporal_property(self, prop: TemporalProperty, formula: Formula) -> Claim:
+    def temporal_property(self, prop: TemporalProperty, formula: Formula, no_fairness: str) -> Claim:
+        """no_fairness: why the module lacks the fairness, if it does."""
         if prop.is_almost_sure:
             raise Inexpressible("TLA+ has no probabilities")
         if is_ctl(formula):
             raise Inexpressible("TLA+ has no CTL")
+        if no_fairness:
+            raise Inexpressible(no_fairness)
         is_invariant = isinstance(formula, logic.Always) and is_propositional(formula.operand)
         if self._system.cut_off and may_have_bad_prefix(formula) and not is_invariant:
             raise Inexpressible("TLC would overlook a violation in a run that a bound cuts off")
@@ -100,7 +101,7 @@ class PropertyWriter:
                 return self._formula(logic.Atom(f"is {value}", _ALWAYS[value]), is_positive)
             case logic.Atom():
                 if formula not in self._atoms:
-                    value = self._actions.condition(self._predicate(formula).value)
+                    value = call("Now", self._actions.condition(self._predicate(formula).value))
                     self._atoms[formula] = atom(self._define(formula.name, value))
                 return self._atoms[formula]
             case logic.Eventually(logic.Always(logic.Not(logic.StepAtom(name)))):

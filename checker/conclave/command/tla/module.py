@@ -23,13 +23,14 @@ from conclave.semantics.results.verdict import Outcome, Run
 _SIGNATURE = f"\\* Written by conclave export, version {VERSION}"
 _STANDARD = ("Integers", "Naturals", "Sequences", "FiniteSets", "TLC")
 _RESERVED = """Nat Int Seq Len Append Head Tail SubSeq SelectSeq Cardinality IsFiniteSet Print PrintT Assert JavaTime
-Permutations SortSeq RandomElement Any ToString None Outside Beyond Init Next Spec Fairness vars _k _m _x"""
+Permutations SortSeq RandomElement Any ToString None Outside Beyond Now Init Next Spec Fairness vars _k _m _x"""
 
 _TRUST = (
     "Conclave has translated the Python of the model into these actions. TLC checks them with its own search and its "
     "own algorithm for fair loops, but you still have to trust that translation. The numbers of nodes and faults, and "
     "the sizes of the queues, are fixed."
 )
+_COUNTERS = "A counter without a bound is stored as its distance from the lowest one, so each step subtracts that."
 
 
 class Configuration(NamedTuple):
@@ -69,12 +70,11 @@ def export(result: Run, selection: PropertySelection, scope: str) -> Export:
         fairness, unfair = FairnessWriter(actions).definitions, ""
     except Inexpressible as reason:
         fairness, unfair = [], str(reason)
-        left_out = dict.fromkeys(selection.temporal_names, unfair) | left_out
 
     pairs = zip(selection.states, system.predicates, strict=True)
     writers = {NO_MODEL_ERROR.name: writer.no_model_error}
     writers |= {prop.name: partial(writer.state_property, prop, predicate) for prop, predicate in pairs}
-    writers |= {prop.name: partial(writer.temporal_property, prop, formula) for prop, formula in selection.temporal}
+    writers |= {prop.name: partial(writer.temporal_property, prop, one, unfair) for prop, one in selection.temporal}
     claims = {}
     for name in (name for name in writers if name not in left_out):
         try:
@@ -91,7 +91,8 @@ def export(result: Run, selection: PropertySelection, scope: str) -> Export:
     parts = [*_operators_for("\n".join([*conversions, *body])), *conversions, declaration, *body]
 
     module = Names(_STANDARD).new(identifier(type(result.model).__name__))
-    remarks = [f"{result.title}: {scope}", _TRUST, *(f"Left out, {name}: {why}" for name, why in left_out.items())]
+    remarks = [f"{result.title}: {scope}", _TRUST, *[_COUNTERS] * bool(result.model.counting)]
+    remarks += (f"Left out, {name}: {why}" for name, why in left_out.items())
     head = [
         f"{_SIGNATURE}\n---- MODULE {module} ----",
         comment("\n\n".join(textwrap.fill(remark, WIDTH - 3) for remark in remarks)),

@@ -27,6 +27,8 @@ class Level(IntEnum):
     RELATION = 2
     ARITHMETIC = 3
     ATOM = 4
+    FRAGMENT = 5
+    """It is only a part of an expression, so it cannot get a name."""
 
 
 @dataclass(frozen=True, eq=False)
@@ -53,6 +55,10 @@ _term = cache(Term)
 
 def atom(*parts: str | Term, needs: Level = Level.LOOSE, is_literal: bool = False) -> Term:
     return _term(parts, Level.ATOM, needs, "", is_literal)
+
+
+def fragment(*parts: str | Term) -> Term:
+    return _term(parts, Level.FRAGMENT, Level.LOOSE, "", False)
 
 
 def literal(value: bool | int | str) -> Term:
@@ -187,6 +193,10 @@ def with_sharing(body: Term, names: Names) -> Term:
     r"""Name the long terms that occur twice. TLC evaluates a ``LET`` at each use, but ``\E t \in {value}`` once."""
     order = _operands_first(body)
     uses = Counter(operand for term in order for operand in term.operands)
+    calling = {term for term in order if _is_lazy_call(term)}
+    for term in order:
+        calling |= {term} if calling.intersection(term.operands) else set()
+        uses.update(calling.intersection(term.operands) if _is_lazy_call(term) else ())
     fresh = names.temporaries()
     new: dict[Term, Term] = {}
     depth: dict[Term, int] = {}
@@ -195,13 +205,19 @@ def with_sharing(body: Term, names: Names) -> Term:
         parts = tuple(new[part] if isinstance(part, Term) else part for part in term.parts)
         new[term] = _term(parts, term.level, term.needs, term.bullet, term.is_literal)
         depth[term] = max((depth[operand] for operand in term.operands), default=0)
-        if uses[term] > 1 and len(_flat(new[term])) > _MAX_REPEATED:
+        if uses[term] > 1 and term.level is not Level.FRAGMENT and len(_flat(new[term])) > _MAX_REPEATED:
             depth[term] += 1
             name = next(fresh)
             layers.setdefault(depth[term], []).append(atom(rf"{name} \in {{", new[term], "}"))
             new[term] = atom(name)
     bindings = [part for k in sorted(layers) for part in (listed(r"\E ", layers[k], " :"), "\n")]
     return loose(*bindings, "  ", new[body]) if bindings else body
+
+
+def _is_lazy_call(term: Term) -> bool:
+    """Under ``ENABLED``, TLC evaluates an argument each time that the definition of an operator uses it."""
+    first = term.parts[0]
+    return isinstance(first, str) and re.fullmatch(r"(?!Append|Len|Cardinality)\w+\(", first) is not None
 
 
 def _operands_first(root: Term) -> Sequence[Term]:

@@ -18,6 +18,7 @@ from conclave.command.tla.syntax import (
     call,
     choice,
     definition,
+    fragment,
     identifier,
     listed,
     literal,
@@ -110,11 +111,11 @@ def members_of(typ: Type) -> list[Term]:
 def selectors(typ: Type) -> list[tuple[Term, Type]]:
     """Return how to select each entry of a map or field of a record, and its type. Other types have none."""
     if isinstance(typ, MapType) and not isinstance(typ, SentSetType):
-        return [(atom("[", constant(typ.domain, key), "]"), typ.element_type) for key in typ.keys]
+        return [(fragment("[", constant(typ.domain, key), "]"), typ.element_type) for key in typ.keys]
     if isinstance(typ, ClassType) and typ.cls is tuple:
-        return [(atom(f"[{k}]"), part) for k, part in enumerate(typ.types, 1)]
+        return [(fragment(f"[{k}]"), part) for k, part in enumerate(typ.types, 1)]
     if isinstance(typ, RecordType) and not isinstance(typ, UnionType):
-        return [(atom(f".{identifier(name)}"), part) for name, part in typ.fields]
+        return [(fragment(f".{identifier(name)}"), part) for name, part in typ.fields]
     return []
 
 
@@ -125,9 +126,9 @@ def _composed(typ: Type, values: Sequence[Term], tag: Term | None = None) -> Ter
             return atom(r"[_k \in ", listed("{", keys, "}"), " |-> ", values[0], "]")
         return listed("(", map(lambda key, value: relation(key, ":>", value), keys, values), ")", " @@")
     assert isinstance(typ, RecordType)
-    fields = [atom(f"{identifier(name)} |-> ", value) for name, value in zip(typ.names, values, strict=True)]
+    fields = [fragment(f"{identifier(name)} |-> ", value) for name, value in zip(typ.names, values, strict=True)]
     if tag is not None:
-        return listed("[", [atom("class |-> ", tag), *fields], "]")
+        return listed("[", [fragment("class |-> ", tag), *fields], "]")
     return listed("<<", values, ">>") if getattr(typ, "cls", None) is tuple or not values else listed("[", fields, "]")
 
 
@@ -156,7 +157,7 @@ def item(queue: Term, place: Term, otherwise: Term) -> Term:
 
 
 def leaves(typ: Type, value: Term, is_packed: bool = False) -> Iterator[tuple[Term, Codec]]:
-    """Yield a term for each leaf of a value. In a packed value, a queue has a leaf for its length and for each place."""
+    """Yield a term for each leaf of a value. In a packed one, a queue has a leaf for its length and each place."""
     match typ:
         case _ if typ.is_scalar or type(typ) is SetType:
             yield value, Codec(Code.LEAF, typ)
@@ -298,6 +299,7 @@ Otherwise(x, default) == IF x = None THEN default ELSE x
 With(S, x, is_in) == IF is_in THEN S \union {x} ELSE S \ {x}
 Chosen(q, is_in) == {q[k] : k \in {j \in DOMAIN q : is_in[j]}}
 Rank(q, x) == (CHOOSE k \in DOMAIN q : q[k] = x) - 1
+Min(a, b) == IF a < b THEN a ELSE b
 Div(a, b) == IF b > 0 THEN a \div b ELSE IF b < 0 THEN (0 - a) \div (0 - b) ELSE 0
 Mod(a, b) == IF b = 0 THEN 0 ELSE a - b * Div(a, b)
 Bit(k) == IF k < 0 THEN 0 ELSE 2^k
