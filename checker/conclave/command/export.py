@@ -96,6 +96,9 @@ def checked_export(model: Model, name: str, properties: Sequence[str], seconds: 
     request = Request(first_question(model), name, names, deadline=Deadline(seconds), options=options)
     request = request.with_policy(is_bounded=True, prefers_zones=False).with_question(tries_competition=False)
     result = run_engine(request.with_tactics(ends_growth=False))
+    if timing_of(model).has_durations and any(verdict.lacked_resources for verdict in result.verdicts):
+        problem = f"TLA+ needs time in single ticks of {timing_of(model).resolution}, which make too many states"
+        raise UsageError(f"{problem}: choose rounder durations, fewer nodes or slow_links=0, or give more --seconds")
     return result, export(result, request.about(result.model).selection, _scope(result))
 
 

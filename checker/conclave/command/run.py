@@ -25,7 +25,7 @@ from conclave.base.errors import UsageError
 from conclave.base.extras import extra
 from conclave.base.outputs import FileKind
 from conclave.base.stopwatch import activity, recording_activities
-from conclave.checking.engine import engines, with_total_time
+from conclave.checking.engine import engines, has_bdd_library, with_total_time
 from conclave.checking.run_engine import run_engine
 from conclave.command.choose_variables import add_variable_options, check_attributes, parse_choice, with_choice
 from conclave.command.common import Subcommands, add_configuration, add_verbose, add_why, exit_status, parse_seconds
@@ -47,16 +47,17 @@ from conclave.language.formulas.formula import is_ltl
 from conclave.language.lemmas import has_dedicated_lemma, lemmas_for
 from conclave.language.model import Model
 from conclave.language.parameter_text import shown_parameters, typed_title
-from conclave.language.properties import Scope
+from conclave.language.properties import NO_MODEL_ERROR, Scope
 from conclave.language.timeouts.parameters import start_window
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import has_drifting_timers
 from conclave.semantics.interpreter.subject import Traits
+from conclave.semantics.requests.property_selection import select_properties
 from conclave.semantics.requests.request import Option, Request
 from conclave.semantics.results.election_properties import STABILITY
-from conclave.semantics.results.engine_names import AUTO, EVERY_N, EXPLORER, POR
+from conclave.semantics.results.engine_names import AUTO, BDD, EVERY_N, EXPLORER, POR
 from conclave.semantics.results.notes import DetailNote
-from conclave.semantics.results.verdict import Outcome, Run, Verdict
+from conclave.semantics.results.verdict import UNIQUENESS, Outcome, Run, Verdict
 from conclave.semantics.traces.trace import Trace
 from conclave.semantics.traces.trace_text import join_with_or
 
@@ -233,6 +234,8 @@ def _check_and_print(
         from conclave.command.run_grid import run_grid
 
         return run_grid(args, model, grid, options)
+    if options.get("certificate"):
+        _choose_for_certificate(args, bound)
     limits.deadline = deadline
     limits.memory = memory
     questions = []
@@ -315,6 +318,17 @@ def _check_and_print(
 
     result = replace(result, interrupted=result.interrupted or limits.is_interrupted)
     return exit_status(result.statuses(args.require_proof))
+
+
+def _choose_for_certificate(args: argparse.Namespace, model: Model) -> None:
+    """Fill in the property and an engine that can certify it, unless the user has named them."""
+    selection = select_properties(model, args.property)
+    if not args.property:
+        names = [prop.name for prop in selection.properties]
+        args.property = [UNIQUENESS] if UNIQUENESS in names else names[:1] or [NO_MODEL_ERROR.name]
+        selection = select_properties(model, args.property)
+    needs_ranking = selection.temporal and has_bdd_library() and not timing_of(model).has_durations
+    args.engine = args.engine or (BDD if needs_ranking else "induction")
 
 
 def _parse_grid(args: argparse.Namespace, model: type[Model]) -> Grid | None:

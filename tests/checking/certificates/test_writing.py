@@ -136,12 +136,21 @@ def test_no_certificate_for_a_violated_property(tmp_path: Path, capsys: pytest.C
     assert not file.exists()
 
 
+@pytest.mark.parametrize("asked", [[], ["--property", "termination"]])
+def test_a_certificate_chooses_its_engine(tmp_path: Path, asked: list[str], capsys: pytest.CaptureFixture[str]) -> None:
+    file = str(tmp_path / "proof.smt2")
+    assert main(["run", "bully", "n=2", "crashes=1", *asked, "--certificate", file]) == 0
+    capsys.readouterr()
+    assert main(["verify-certificate", file]) == 0
+    assert (asked[-1] if asked else "uniqueness") in capsys.readouterr().out
+
+
 @pytest.mark.parametrize(
     ("words", "message"),
     [
-        (["run", "chang-roberts", "n=2", *PROVE, "proof.smt2"], "--certificate is about one property"),
+        (["run", "ring", "--property", "uniqueness", "--property", "validity", *PROVE, "p.smt2"], "about one property"),
         (
-            ["run", "chang-roberts", "n=2", "--certificate", "proof.smt2"],
+            ["run", "chang-roberts", "n=2", "--engine", "auto", "--certificate", "proof.smt2"],
             "--certificate does not work with --engine auto: it is for --engine bdd, bmc, every-n, induction or pdr",
         ),
         (["run", "chang-roberts", "n=2", "--no-lemmas"], "it is for --engine induction"),

@@ -7,7 +7,7 @@ from importlib.resources import files
 
 GROUPS = {
     "Guide": "install start-draw start-timeouts start-ci start-go tutorial verdicts language time faults costs "
-    "programs suites upgrades",
+    "programs suites upgrades evidence",
     "Reference": "glossary verdict-reference unknown output reference language-reference bounds time-reference "
     "services fault-reference models choose-timeouts failover quantities engines proofs suite-reference "
     "program-reference stores actors executables protocol conformance logs limits compatibility",

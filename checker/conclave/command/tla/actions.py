@@ -8,6 +8,7 @@ from pathlib import Path
 from conclave.command.tla.expressions import Translator
 from conclave.command.tla.syntax import (
     FALSE,
+    TRUE,
     Inexpressible,
     Names,
     Term,
@@ -76,7 +77,7 @@ class Actions:
             fails = self.names.new(f"{name}_fails")
             problems = dict.fromkeys(check.problem for check in instance.checks)
             yield definition(fails, self.condition(instance.error), f"A model error: {'; or '.join(problems)}")
-            self.failures.append(atom(fails))
+            self.failures.append(TRUE if instance.error.is_const else atom(fails))
             guard = conjunction(guard, negation(atom(fails)))
         effect = with_sharing(self.translator.assignments(instance.updates), self.names)
         place = f", {Path(rule.position.file).name}:{rule.position.line}" if rule.position else ""

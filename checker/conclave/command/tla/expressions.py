@@ -4,6 +4,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from functools import cache, reduce
 
 from conclave.command.tla.syntax import (
+    EMPTY,
     TRUE,
     Inexpressible,
     Names,
@@ -85,7 +86,7 @@ class Translator:
             return next(((*field, low) for field, (*bits, low) in fields if tuple(bits) == expr.data), None)
         if (slot := _less_one(expr)) and (whole := self._codec(slot)) and whole.code is Code.SLOT:
             codec = packed(whole.type)
-            return call("Otherwise", self.value(slot, whole), codec.constant(0) or codec.first), codec, 0
+            return call("Unless", EMPTY, self.value(slot, whole), codec.constant(0) or codec.first), codec, 0
         return None
 
     def _find_codec(self, expr: Expr) -> Codec | None:

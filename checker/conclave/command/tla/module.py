@@ -23,7 +23,8 @@ from conclave.semantics.results.verdict import Outcome, Run
 _SIGNATURE = f"\\* Written by conclave export, version {VERSION}"
 _STANDARD = ("Integers", "Naturals", "Sequences", "FiniteSets", "TLC")
 _RESERVED = """Nat Int Seq Len Append Head Tail SubSeq SelectSeq Cardinality IsFiniteSet Print PrintT Assert JavaTime
-Permutations SortSeq RandomElement Any ToString None Outside Beyond Now Init Next Spec Fairness vars _k _m _x"""
+Permutations SortSeq RandomElement Any ToString None Empty Outside Beyond Now
+Init Next Spec Fairness vars _k _m _x"""
 
 _TRUST = (
     "Conclave has translated the Python of the model into these actions. TLC checks them with its own search and its "
@@ -96,7 +97,7 @@ def export(result: Run, selection: PropertySelection, scope: str) -> Export:
     head = [
         f"{_SIGNATURE}\n---- MODULE {module} ----",
         comment("\n\n".join(textwrap.fill(remark, WIDTH - 3) for remark in remarks)),
-        "EXTENDS Integers, Sequences, FiniteSets, TLC\nCONSTANTS None, Outside",
+        "EXTENDS Integers, Sequences, FiniteSets, TLC\nCONSTANTS None, Empty, Outside",
     ]
     witnesses = {prop.name for prop in selection.states if prop.is_witness}
     configurations = [*_configurations(module, result, claims, witnesses)]
@@ -129,7 +130,7 @@ def _configurations(module: str, result: Run, claims: dict[str, Claim], witnesse
 
 
 def _text(claims: Sequence[Claim]) -> str:
-    lines = [_SIGNATURE, "SPECIFICATION Spec", "CONSTANTS None = None Outside = Outside"]
+    lines = [_SIGNATURE, "SPECIFICATION Spec", "CONSTANTS None = None Empty = Empty Outside = Outside"]
     lines += (f"INVARIANT {name}" for claim in claims for name in claim.invariants)
     lines += (f"PROPERTY {name}" for claim in claims for name in claim.properties)
     return "\n".join(lines) + "\n"

@@ -75,6 +75,8 @@ def literal(value: bool | int | str) -> Term:
 TRUE = literal(True)
 FALSE = literal(False)
 NONE = atom("None", is_literal=True)
+EMPTY = atom("Empty", is_literal=True)
+"""A slot of a bag without an element."""
 
 
 def listed(opening: str, items: Iterable[Term], closing: str, separator: str = ",") -> Term:
@@ -182,7 +184,7 @@ def identifier(text: str) -> str:
     """Keywords and the steps of proofs are in capitals, and an identifier needs a letter."""
     plain = re.sub(r"[^\x00-\x7f]", lambda found: f"u{ord(found[0]):X}", text)
     name = re.sub(r"\W+", "_", plain).rstrip("_")
-    return name if re.match(r"(?![WS]F_)\w*[a-z]", name) else f"the_{name}"
+    return name if re.match(r"(?![WS]F_)(\w*[a-z]|[A-Z]$)", name) else f"the_{name}"
 
 
 def comment(text: str) -> str:

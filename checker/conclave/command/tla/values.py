@@ -10,6 +10,7 @@ from enum import Enum
 from functools import cached_property
 
 from conclave.command.tla.syntax import (
+    EMPTY,
     NONE,
     Names,
     Term,
@@ -46,7 +47,7 @@ from conclave.language.data.types import (
 class Code(Enum):
     LEAF = "the one leaf of a scalar, or the mask of a set"
     PACKED = "all leaves in one number"
-    SLOT = "0 for None, or else 1 more than the packed value"
+    SLOT = "0 for an empty slot, or else 1 more than the packed value"
     QUEUE = "a sequence of packed values"
 
 
@@ -78,7 +79,7 @@ class Codec:
         if number not in self.numbers:
             return None
         if self.code is Code.SLOT:
-            return packed(self.type).constant(number - 1) if number else NONE
+            return packed(self.type).constant(number - 1) if number else EMPTY
         try:
             value = self.type.join((number,)) if self.code is Code.LEAF else self.type.unpack(number)
         except IndexError:
@@ -88,7 +89,7 @@ class Codec:
 
     @property
     def first(self) -> Term:
-        return NONE if self.code is Code.SLOT else constant(self.type, self.type.first)
+        return EMPTY if self.code is Code.SLOT else constant(self.type, self.type.first)
 
 
 TRUTH = Codec(Code.LEAF, BoolType())
@@ -164,12 +165,12 @@ def leaves(typ: Type, value: Term, is_packed: bool = False) -> Iterator[tuple[Te
         case OptionalType():
             yield relation(value, "#", NONE), TRUTH
             element = typ.element_type
-            yield from leaves(element, call("Otherwise", value, constant(element, element.first)), is_packed)
+            yield from leaves(element, call("Unless", NONE, value, constant(element, element.first)), is_packed)
         case SentSetType() | WideSetType():
             yield from ((relation(member, r"\in", value), TRUTH) for member in members_of(typ))
         case BagType():
             slot = Codec(Code.SLOT, typ.element_type)
-            yield from ((item(value, literal(k + 1), NONE), slot) for k in range(typ.most))
+            yield from ((item(value, literal(k + 1), EMPTY), slot) for k in range(typ.most))
         case FifoType() if is_packed:
             yield call("Len", value), NUMBER
             codec = packed(typ.element_type)
@@ -203,7 +204,8 @@ def assembled(typ: Type, leaf: Callable[[Codec], Term], is_packed: bool = False)
             return call("Chosen", listed("<<", members, ">>"), listed("<<", [leaf(TRUTH) for _ in members], ">>"))
         case BagType():
             slots = [leaf(Codec(Code.SLOT, typ.element_type)) for _ in range(typ.most)]
-            return call("Present", listed("<<", slots, ">>"))
+            used = [slot for slot in slots if slot is not EMPTY]
+            return call("Present", listed("<<", used, ">>")) if used else listed("<<", (), ">>")
         case FifoType() if is_packed:
             length = leaf(NUMBER)
             return call(
@@ -248,7 +250,7 @@ class Conversions:
     def _encoded(self, codec: Codec, value: Term) -> Term:
         typ = codec.type
         if codec.code is Code.SLOT:
-            return choice(relation(value, "=", NONE), literal(0), plus(self.to_number(packed(typ), value), 1))
+            return choice(relation(value, "=", EMPTY), literal(0), plus(self.to_number(packed(typ), value), 1))
         if codec.code is Code.PACKED:
             total, shift = literal(0), 0
             for (part, inner), leaf in zip(leaves(typ, value, True), typ.scalar_leaves, strict=True):
@@ -268,7 +270,7 @@ class Conversions:
         typ = codec.type
         is_zero = relation(number, "=", literal(0))
         if codec.code is Code.SLOT:
-            return choice(is_zero, NONE, self.to_value(packed(typ), plus(number, -1)))
+            return choice(is_zero, EMPTY, self.to_value(packed(typ), plus(number, -1)))
         if codec.code is Code.PACKED:
             fields = (
                 plus(call("Bits", number, literal(shift), literal(bits)), low) for shift, bits, low in places(typ)
@@ -294,8 +296,8 @@ OPERATORS = r"""
 At(q, k, default) == IF k \in DOMAIN q THEN q[k] ELSE default
 Rest(q) == IF q = <<>> THEN q ELSE Tail(q)
 Take(q, k) == SubSeq(q, 1, IF k < Len(q) THEN k ELSE Len(q))
-Present(q) == SelectSeq(q, LAMBDA x : x # None)
-Otherwise(x, default) == IF x = None THEN default ELSE x
+Present(q) == SelectSeq(q, LAMBDA x : x # Empty)
+Unless(absent, x, default) == IF x = absent THEN default ELSE x
 With(S, x, is_in) == IF is_in THEN S \union {x} ELSE S \ {x}
 Chosen(q, is_in) == {q[k] : k \in {j \in DOMAIN q : is_in[j]}}
 Rank(q, x) == (CHOOSE k \in DOMAIN q : q[k] = x) - 1

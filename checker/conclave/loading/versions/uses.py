@@ -13,7 +13,9 @@ def require_calls_for_own_node(version: Version) -> None:
     """A rule is enabled only for the nodes of its version, which would also disable a step that calls it."""
     methods = [*_methods(version)]
     rules = (name for name, rule in version.rules.items() if rule.kind is not RuleKind.FAULT)
-    actors = {name: version.actor(name) for name in rules if version.is_of_node(name) and not version.is_of_environment(name)}
+    actors = {
+        name: version.actor(name) for name in rules if version.is_of_node(name) and not version.is_of_environment(name)
+    }
     needed = [(name, actor) for name, actor in actors.items() if actor is not None]
     for callee, argument in needed:  # the list grows during the loop
         place = version.arguments(callee).index(argument)

@@ -1,0 +1,158 @@
+"""TLC counts our states in an export, and reaches our verdicts."""
+
+from dataclasses import dataclass
+from enum import Enum
+from pathlib import Path
+from typing import Literal
+
+import pytest
+
+from conclave import (
+    ANY,
+    Bag,
+    Fifo,
+    Map,
+    Model,
+    Network,
+    Optional,
+    Range,
+    Set,
+    Var,
+    always_eventually,
+    eventually_always,
+    implies,
+    invariant,
+    reachable,
+    receive,
+    rule,
+    temporal,
+    when,
+)
+from conclave.language.parameter_text import instantiate, parse_parameters
+from conclave.loading.find_model import find_model, shipped_models
+from tests.command.tla.fair_models import fair_model
+from tests.command.tla.tlc import confirmed, needs_tlc
+from tests.random_cases import middle
+from tests.random_models import model_of
+
+pytestmark = [needs_tlc, pytest.mark.soundness, pytest.mark.filterwarnings("ignore::conclave.errors.ConclaveWarning")]
+
+WITH_THREE = """bully bully-timed chang-roberts franklin garcia-molina invitation itai-rodeh kubernetes latch lease lock
+locking-lease patroni peterson plain-bully plain-chang-roberts promotion raft randomized-timed sentinel"""
+WITH_INSTANTS = {"client-go", "read-lease", "row-lease"}
+WITH_MANY_TICKS = {"etcd", "patroni-timed"}
+CONFIGURATIONS = dict.fromkeys(shipped_models().keys() - WITH_INSTANTS - WITH_MANY_TICKS, "n=2 crashes=1")
+CONFIGURATIONS |= dict.fromkeys(WITH_THREE.split(), "n=3 crashes=1")
+CONFIGURATIONS |= {"hirschberg-sinclair": "n=3", "raft-timeouts": "n=2"}
+
+
+@pytest.mark.parametrize("name", ["raft", *map(middle, sorted(CONFIGURATIONS.keys() - {"raft"}))])
+def test_a_shipped_model(tmp_path, name):
+    cls = find_model(name)
+    result, exported = confirmed(instantiate(cls, parse_parameters(cls, CONFIGURATIONS[name].split())), tmp_path)
+    assert exported.configurations[0].states == result.figures.states > 1
+
+
+def test_the_readme_counts_these_models():
+    assert (
+        f"{len(CONFIGURATIONS)} of the {len(shipped_models())} models"
+        in (Path(__file__).parents[3] / "README.md").read_text()
+    )
+
+
+@pytest.mark.parametrize("seed", [0, *map(middle, range(1, 40))])
+def test_fairness_and_formulas(tmp_path, seed):
+    _, exported = confirmed(fair_model(seed), tmp_path)
+    assert any("PROPERTY" in one.text for one in exported.configurations)
+
+
+@pytest.mark.middle
+@pytest.mark.parametrize("seed", range(60))
+def test_types_and_operators(tmp_path, seed):
+    result, exported = confirmed(model_of(seed).model(), tmp_path, ["no model error"])
+    assert exported.configurations[0].finds_violation == (not result.holds)
+
+
+class TwoRests(Model):
+    """A run may rest in either of two places, and so violates the claim. None rests in both."""
+
+    place = Var(Range(3))
+
+    @rule(to=Range(1, 3))
+    def leave(self, to):
+        when(self.place == 0)
+        self.place = to
+
+    def is_left(self):
+        return self.place == 1
+
+    def is_right(self):
+        return self.place == 2
+
+    def is_home(self):
+        return self.place == 0
+
+    @temporal
+    def returns(self):
+        return implies(
+            eventually_always(self.is_left) | eventually_always(self.is_right), always_eventually(self.is_home)
+        )
+
+
+def test_a_premise_with_two_ways_to_hold(tmp_path):
+    result, _ = confirmed(TwoRests(), tmp_path)
+    assert "returns" in result.violated
+
+
+Tone = Enum("Tone", {"LOW": 0, 'ünter "(*': 1})
+
+
+@dataclass(frozen=True)
+class Ask:
+    tone: Tone
+    hops: int
+
+
+@dataclass(frozen=True)
+class Tell:
+    seen: frozenset[Literal["a", "b"]]
+
+
+class Len(Model):
+    """Each kind of type, under names that TLA+ has, too."""
+
+    Node = Range(2)
+    vars = Var(Optional(Ask))
+    größe = Bag(Tone, most=2)
+    _k = Map(Tone, Set(Node))
+    t1 = Fifo(tuple[bool, Tone], capacity=1)
+    net = Network(Node, carries=Ask | Tell, order=ANY, capacity=2)
+
+    @rule(tone=Tone, by=None)
+    def Next(self, tone):
+        """Ends a comment: *) ===="""
+        when(self.net.count(0, 1) == 0 and len(self.größe) < 2)
+        self.größe.add(tone)
+        self.net.send(0, 1, Ask(tone, -1))
+        self.net.send(0, 1, Tell(frozenset({"b"})))
+
+    @receive(net)
+    def Append(self, i, sender, message):
+        if isinstance(message, Ask):
+            self.vars = message
+            self._k[message.tone] ^= {sender}
+        elif "b" in message.seen and not self.t1 and self.vars is not None:
+            self.t1.append((self.vars.hops < 0, self.vars.tone))
+
+    @invariant
+    def Init(self):
+        return not self.t1 or self.t1[0][0]
+
+    @reachable
+    def Spec(self):
+        return len(self.größe) == 2
+
+
+def test_each_kind_of_type_under_awkward_names(tmp_path):
+    result, exported = confirmed(Len(), tmp_path)
+    assert result.holds and [one.finds_violation for one in exported.configurations] == [False, True]
