@@ -43,7 +43,7 @@ WITH_INSTANTS = {"client-go", "read-lease", "row-lease"}
 WITH_MANY_TICKS = {"etcd", "patroni-timed"}
 CONFIGURATIONS = dict.fromkeys(shipped_models().keys() - WITH_INSTANTS - WITH_MANY_TICKS, "n=2 crashes=1")
 CONFIGURATIONS |= dict.fromkeys(WITH_THREE.split(), "n=3 crashes=1")
-CONFIGURATIONS |= {"hirschberg-sinclair": "n=3", "raft-timeouts": "n=2"}
+CONFIGURATIONS |= {"hirschberg-sinclair": "n=3", "raft-timeouts": "n=2", "raft-timed": "n=2 crashes=1 slow_links=0"}
 
 
 @pytest.mark.parametrize("name", ["raft", *map(middle, sorted(CONFIGURATIONS.keys() - {"raft"}))])

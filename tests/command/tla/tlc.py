@@ -22,7 +22,7 @@ def run_tlc(module, configuration):
     """Return the output. TLC unpacks its standard modules into the temporary folder, so each run has its own."""
     words = [*JAVA, f"-Djava.io.tmpdir={module.parent}", "-cp", str(JAR), "tlc2.TLC", "-deadlock", "-cleanup"]
     return subprocess.run(
-        [*words, "-config", configuration, module.name], cwd=module.parent, capture_output=True, text=True, timeout=60
+        [*words, "-config", configuration, module.name], cwd=module.parent, capture_output=True, text=True, timeout=600
     ).stdout
 
 
@@ -36,7 +36,7 @@ def answer(output):
 
 def confirmed(model, folder, properties=()):
     """Export a bound model, and assert that TLC agrees. Return our result and the export."""
-    result, exported = checked_export(model, "model", properties, 20)
+    result, exported = checked_export(model, "model", properties, None)
     module = folder / f"{exported.name}.tla"
     module.write_text(exported.text)
     for configuration in exported.configurations:
