@@ -132,9 +132,7 @@ class RandomizedTimed(Election, survives="crashes=1"):
             self.heard[i][j] = 0
 
     def broadcast(self, i: int, number: int | None) -> None:
-        for j in self.Node:
-            if j != i:
-                self.net.send(i, j, self.Message(round=self.round[i], number=number))
+        self.net.broadcast(i, self.Message(round=self.round[i], number=number))
 
     def forget(self, i: int) -> None:
         self.follow(i, None)

@@ -66,9 +66,7 @@ class RandomizedTolerant(Election, survives="crashes=1"):
         """A node draws its number for the round and tells it to all others."""
         when(self.heard[i][i] == 0)
         self.heard[i][i] = number
-        for j in self.Node:
-            if j != i:
-                self.net.send(i, j, self.Draw(round=self.round[i], number=number))
+        self.net.broadcast(i, self.Draw(round=self.round[i], number=number))
         self.count(i)
 
     @receive(net)

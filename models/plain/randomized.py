@@ -53,9 +53,7 @@ class PlainRandomized(Election):
         """Record the chosen number and broadcast it."""
         self.status[i] = Status.COUNTING
         self.heard[i][i] = number
-        for j in self.Node:
-            if j != i:
-                self.net.send(i, j, self.Draw(round=self.round[i], number=number))
+        self.net.broadcast(i, self.Draw(round=self.round[i], number=number))
         self.count(i)
 
     @receive(net)

@@ -109,7 +109,7 @@ SLIPS = [
     Slip("self.net.send", "self.send", "has no send |", "self.net.send"),
     Slip(SEND, 'self.net.send("grant", i, sender)', "'grant' is no value | send(source, target, message)"),
     Slip(SEND, 'self.net.send(sender, "grant")', "3 arguments | send(source, target, message)"),
-    Slip("self.net.send(i, j,", "self.net.broadcast(i,", "no operation broadcast | call send in a loop"),
+    Slip("self.net.send(i, j,", "self.net.multicast(i,", "no operation multicast | broadcast"),
     Slip(GRANT, '{"kind": "grant", "term": 1}', "a dict | Message(kind=..., term=...)", model=TERMS),
     Slip(GRANT, 'Message("grant", message.term)', "without names | kind=..., term=...", model=TERMS),
     Slip('message.kind == "grant"', 'message == "grant"', "compared with | .kind", model=TERMS),

@@ -55,6 +55,14 @@ def second_network(draft: Draft) -> None:
     _wire(draft, "wire")
 
 
+@feature
+def broadcast(draft: Draft) -> None:
+    draft.declare("radio", f"Network({NODE}, carries=Bool)")
+    draft.define("receive(radio)", "on_radio(self, i, sender, message)", draft.trace())
+    targets = draft.rng.choice(["", f", to=[{draft.peer()}]"])
+    draft.act(draft.once(f"self.radio.broadcast(i, bool({draft.condition()}){targets})"), steps=["on_beat", "on_claim"])
+
+
 @timed_feature
 def prompt_receipt(draft: Draft) -> None:
     _wire(draft, "hot_line", ", prompt=True")

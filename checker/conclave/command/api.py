@@ -420,7 +420,7 @@ def check_upgrade(
 
     Example::
 
-        upgrade = check_upgrade("bully", new={"asks_suspects": False}, n=2, rollbacks=0, properties="termination")
+        upgrade = check_upgrade("lock", "lock", n=2, rollbacks=0, properties="uniqueness")
         assert upgrade.holds
     """
     from conclave.loading.versions.names import find_version

@@ -241,7 +241,7 @@ def test_a_path_of_hulls_refutes_only_if_it_is_a_run(monkeypatch) -> None:
         part = oracle.decide((1, lease), parametric.domain)
         is_violated = ordinary_zones_violate_uniqueness(parametric.model_at((lease,)))
         assert part.kind is (Kind.UNSAFE if is_violated else Kind.SAFE)
-        assert is_violated or not part.evidence.is_by_hulls
+        assert is_violated or not oracle._search.has_hulls
 
 
 @pytest.mark.parametrize("scale", [1, 10**20])

@@ -22,12 +22,6 @@ def test_send_to_a_crashed_node_depends_on_the_crash() -> None:
     assert needs(causes) == {(2, 1), (3, 1), (3, 2)}
 
 
-def test_causal_past_follows_messages_and_program_order() -> None:
-    names = ("ask(i=0)", "win(i=0)", "ask(i=1)", "on_message(i=1, sender=0", "win(i=1)")
-    causes = CausalGraph(run(Hasty(n=3), *names))
-    assert causes.causal_past(5) == {5, 4, 3, 1}, "the question came, the news of the winner did not"
-
-
 def test_critical_writes() -> None:
     model = Hasty(n=3)
     trace = run(model, "ask(i=2)", "ask(i=0)", "win(i=0)", "ask(i=1)", "win(i=1)")

@@ -63,7 +63,6 @@ class Proof(NamedTuple):
     """The evidence of a tile. ``cut_off`` has the moves that a bound of the model forbids in its zones."""
 
     zones: int
-    is_by_hulls: bool
     cut_off: tuple[Move, ...]
 
 
@@ -199,7 +198,7 @@ class ZoneOracle:
 
         region = self._demanded_region(domain)
         cut_off = tuple(moves[label] for label in np.flatnonzero(is_cut_off))
-        proof = Proof(tiling.zones - 1, bool(self._search.has_hulls), cut_off)  # without the root
+        proof = Proof(tiling.zones - 1, cut_off)  # without the root
         return Part(Kind.SAFE, region, point, proof, is_bounded=bool(cut_off))
 
     def _demanded_region(self, domain: Polytope) -> Polytope:

@@ -31,7 +31,7 @@ _BUILTINS = (
     *("iter", "len", "list", "map", "max", "min", "next", "pow", "range", "reversed", "round", "set", "sorted", "str"),
     *("sum", "tuple", "type", "zip"),
 )
-_NETWORK_WRITES = {"send": "sends a message", "drop": "changes the state"}
+_NETWORK_WRITES = {"send": "sends a message", "broadcast": "sends a message", "drop": "changes the state"}
 _MODEL_WRITES = ("assign", "disconnect", "load")
 _STEP_CONDITIONS = ("when", "within")
 

@@ -133,17 +133,6 @@ class CausalGraph:
                 closure.add(dependency.source)
         return frozenset(closure)
 
-    def causal_past(self, number: int) -> frozenset[int]:
-        """Return the steps that happen before a step in Lamport's sense, including the step itself."""
-        past = {number}
-        actors = set[Plain]()
-        for step in reversed(self.trace.steps[:number]):
-            if step.number in past or (step.actor is not None and step.actor in actors):
-                actors.add(step.actor)
-                past.add(step.number)
-                past.update(a.sent for a in self.arrows if a.end == step.number and a.message == step.received)
-        return frozenset(past)
-
 
 def differences(value_type: Type, old: Plain, new: Plain, cell: StatePath) -> Iterator[tuple[StatePath, Plain]]:
     """Yield each location in which two values differ, with its old value."""

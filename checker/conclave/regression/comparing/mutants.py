@@ -278,7 +278,7 @@ def _mutate_statement(node: ast.stmt) -> Iterator[Mutation]:
             yield node, "a guard is dropped", "pass"
         case ast.Expr(ast.Call(ast.Name("restart_timer"))):
             yield node, "a timer is not restarted", "pass"
-        case ast.Expr(ast.Call(ast.Attribute(attr="send"))):
+        case ast.Expr(ast.Call(ast.Attribute(attr="send") | ast.Attribute(ast.Attribute(), "broadcast"))):
             yield node, "a message is not sent", "pass"
             yield node, "a message is sent twice", f"{ast.unparse(node)}; {ast.unparse(node)}"
         case ast.Expr(ast.Call()):
@@ -307,7 +307,9 @@ def _mutate_expression(node: ast.expr) -> Iterator[tuple[str, ast.expr]]:
             yield "plus and minus are mixed up", ast.BinOp(left, inverse, right)
         case ast.Call(ast.Name(name), arguments, keywords) if name in _OPPOSITES:
             yield f"{name} is {_OPPOSITES[name]}", ast.Call(ast.Name(_OPPOSITES[name]), arguments, keywords)
-        case ast.Call(ast.Attribute(attr=name), [ast.Name() as a, ast.Name() as b, *others]) if a.id != b.id:
+        case ast.Call(ast.Attribute(attr=name), [ast.Name() as a, ast.Name() as b, *others]) if (
+            a.id != b.id and name != "broadcast"
+        ):
             swapped = ast.Call(node.func, [b, a, *others], node.keywords)
             kind = "the wrong peer" if name == "send" else "two arguments are mixed up"
             yield kind, swapped

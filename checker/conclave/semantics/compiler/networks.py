@@ -12,6 +12,8 @@ from conclave.language.network import Links, Order, monotonic_query_error
 from conclave.semantics.compiler.access_log import Access
 from conclave.semantics.compiler.environment import in_range, is_up, may_crash, reaches
 from conclave.semantics.compiler.evaluator import Evaluator
+from conclave.semantics.compiler.iteration import to_list
+from conclave.semantics.compiler.kinds import is_none
 from conclave.semantics.compiler.packing import bag_add, pack, unpack
 from conclave.semantics.compiler.parts import element
 from conclave.semantics.compiler.queues import push, put, size_of
@@ -35,7 +37,7 @@ def check_arity(name: str, values: Sequence[Any], minimum: int, maximum: int, no
 def operation(evaluator: Evaluator, method: Method, values: Sequence[Any], node: Node) -> Any:
     name = method.receiver.name
     if method.name not in _ARITIES:
-        remedy = f"its operations: {', '.join(_ARITIES)}; to reach several nodes, call send in a loop"
+        remedy = f"its operations: {', '.join(_ARITIES)}, broadcast"
         raise node.refuse(f"a network has no operation {method.name}", remedy)
     arity = _ARITIES[method.name]
     remedy = _send_remedy(name) if method.name == "send" else f"write self.{name}.{method.name}(source, target)"
@@ -126,6 +128,28 @@ def _send(evaluator: Evaluator, name: str, values: Sequence[Any], node: Node) ->
         is_noted = terms.and_(arrives, may_crash(evaluator, source))
         context.branch(is_noted, lambda: _enqueue(evaluator, copy, message, name, node), lambda: None)
     del context.usage.accesses[logged:]  # delivery is the environment's work
+    return NONE
+
+
+def broadcast(evaluator: Evaluator, name: str, values: Sequence[Any], node: Node) -> Any:
+    remedy = f"write self.{name}.broadcast(source, message), perhaps with to=nodes"
+    check_arity(f"self.{name}.broadcast", values, 2, 3, node, remedy)
+    terms = evaluator.terms
+    links = evaluator.model.networks[name]
+    source, message, *to = values
+    is_to_others = not to or is_none(to[0])
+    ends: list[tuple[Expr, Expr]] = []
+
+    def note(end: Any, is_named: Expr) -> None:
+        ends.append((scalar_index(terms, links.node, evaluator.convert(end, links.node, node).leaf), is_named))
+
+    for end, is_named in [(source, terms.true)] if is_to_others else to_list(evaluator, to[0], node).entries(terms):
+        evaluator.context.branch(is_named, partial(note, end, is_named), lambda: None)
+    for target in links.members if is_to_others else links.node:
+        index = terms.int(links.node.index(target))
+        is_hit = terms.or_(*(terms.and_(is_named, terms.eq(end, index)) for end, is_named in ends))
+        send = partial(_send, evaluator, name, (source, from_plain(terms, target), message), node)
+        evaluator.context.branch(terms.not_(is_hit) if is_to_others else is_hit, send, lambda: None)
     return NONE
 
 

@@ -63,10 +63,6 @@ def merge_value(values: dict[str, Any], name: str, value: Any) -> None:
         values[name] = f"both {existing} and {value}"
 
 
-RESTARTED = "was restarted"
-"""Reason for the end of a leadership if the leader crashed without logging anything."""
-
-
 MAYBE_RESTART = "perhaps again"
 """Reason for a start if the log does not show whether the node ran before."""
 
@@ -86,7 +82,7 @@ class FactKind(Enum):
 class Fact:
     """A fact for the table of leaders. ``term`` is 0 if the system has no terms.
 
-    ``why`` is the logged reason: for ``ENDS`` a predicate such as "lost its majority"; for ``SEEKS`` a sentence such as
+    ``why`` is the logged reason: for ``ENDS`` an ``Ending`` or another predicate; for ``SEEKS`` a sentence such as
     "c handed over", or empty if no line gives one.
     """
 

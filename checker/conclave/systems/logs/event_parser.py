@@ -6,7 +6,8 @@ from typing import Any
 from conclave.language.network import Order
 from conclave.language.params import UNLIMITED
 from conclave.systems.logs.acts import Evidence
-from conclave.systems.logs.event import RESTARTED, SEEN, UNSPECIFIED, Event, Fact, FactKind, Logs, merge_value
+from conclave.systems.logs.endings import Ending
+from conclave.systems.logs.event import SEEN, UNSPECIFIED, Event, Fact, FactKind, Logs, merge_value
 from conclave.systems.logs.format import LogEntry, MemberLogs
 
 RAFT: Mapping[str, Any] = {"lease": False, "check_quorum": True, "order": Order.ANY, "losses": UNLIMITED}
@@ -102,7 +103,7 @@ class EventParser:
         self.is_leader = False
 
     def restart(self) -> None:
-        self.end_lead(RESTARTED)
+        self.end_lead(Ending.RESTARTED)
         self.begin("crash")
         self.begin("restart")
         self.add_fact(FactKind.STARTS, why="again")

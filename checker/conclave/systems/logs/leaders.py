@@ -11,21 +11,10 @@ from dataclasses import dataclass, field, replace
 from math import inf
 from typing import Any, NamedTuple
 
-from conclave.systems.logs.event import RESTARTED, Fact, FactKind, Logs
+from conclave.systems.logs.endings import CAUSES, FAILOVER_RESULTS, OWN_DECISIONS, Ending
+from conclave.systems.logs.event import Fact, FactKind, Logs
 from conclave.systems.logs.leader_facts import CLOCK_SKEW_SECONDS
 from conclave.systems.logs.log_line import Line
-
-_OWN_DECISIONS = (
-    "handed over", "was stopped", "was deleted", "was reset", "left the cluster", "could not renew its lock",
-    "did not reach the DCS", "released the lock", "went to await_condition",
-)  # fmt: skip
-"""With any other reason for stepping down, a leader may only be noticing that it was replaced long ago."""
-
-_CAUSES = (*_OWN_DECISIONS, "lost its majority", RESTARTED)
-"""The ends of a leadership that explain a later election. The others may be its effects."""
-
-_FAILOVER_RESULTS = ("finished the failover", "found no replica", "promoted a replica")
-"""A sentinel leads until its failover has a result, even if another one is elected meanwhile."""
 
 
 class Bounds(NamedTuple):
@@ -144,7 +133,7 @@ def _split_at_elections(ordered: Sequence[Fact], logs: Logs) -> tuple[list[Fact]
         if fact.kind is FactKind.ENDS and fact.node in latest:
             latest.pop(fact.node).stop = fact
         elif fact.kind is FactKind.STARTS and fact.node in latest:
-            latest.pop(fact.node).stop = replace(fact, kind=FactKind.ENDS, why=RESTARTED)
+            latest.pop(fact.node).stop = replace(fact, kind=FactKind.ENDS, why=Ending.RESTARTED)
 
     # A voter logs when it stops leading, so until then it has written each line as a leader.
     if logs.evidence is not None and logs.evidence.has_votes:
@@ -156,7 +145,7 @@ def _split_at_elections(ordered: Sequence[Fact], logs: Logs) -> tuple[list[Fact]
 
 def _shows_leading(fact: Fact) -> bool:
     if fact.kind is FactKind.ENDS:
-        return not fact.is_late and fact.why != RESTARTED
+        return not fact.is_late and fact.why != Ending.RESTARTED
     return fact.kind is FactKind.HOLDS or (fact.kind is FactKind.LEADS and not (fact.is_late or fact.is_implied))
 
 
@@ -178,12 +167,14 @@ def _rivals(current: _Leadership, leaderships: Sequence[_Leadership], start: int
         if later.election.line.time > last + CLOCK_SKEW_SECONDS:
             return
         seeking |= {fact.node for fact in leaderships[k - 1].facts if fact.kind is FactKind.SEEKS}
-        if later.signs and later.election.node != current.election.node:
-            since = later.signs[0].time
-            has_stopped = current.stop is not None and current.stop.line.time <= since
-            is_same_election = since - first <= CLOCK_SKEW_SECONDS and later.election.node not in seeking
-            if since < last or (is_same_election and not has_stopped and not _deposes(later, current, logs)):
-                yield later
+        if not later.signs or later.election.node == current.election.node:
+            continue
+        since = later.signs[0].time
+        is_same_election = since - first <= CLOCK_SKEW_SECONDS and later.election.node not in seeking
+        has_stopped = current.stop is not None and current.stop.line.time <= since
+        is_unopposed = not has_stopped and not _deposes(later, current, logs)
+        if since < last or (is_same_election and is_unopposed):
+            yield later
 
 
 def _deposes(later: _Leadership, current: _Leadership, logs: Logs) -> bool:
@@ -211,7 +202,7 @@ def _describe_overlap(current: _Leadership, rival: _Leadership) -> str:
 def _how_it_ended(stop: Fact | None) -> str:
     if stop is None or not stop.why:
         return ""
-    return f"it {stop.why}" + (f" at {stop.line.when}" if stop.why == RESTARTED and stop.line.clock else "")
+    return f"it {stop.why}" + (f" at {stop.line.when}" if stop.why == Ending.RESTARTED and stop.line.clock else "")
 
 
 def _period(
@@ -268,30 +259,47 @@ def _is_direct(current: _Leadership, successor: _Leadership | None, logs: Logs) 
 
 
 def _end_of(current: _Leadership, successor: _Leadership | None, is_direct: bool, logs: Logs) -> _End:
-    election = current.election
-    stop = current.stop
-    is_logged = stop in current.facts and stop is not None and not stop.is_late and stop.why != RESTARTED
-    is_prompt = is_direct or (stop is not None and stop.why in _OWN_DECISIONS)
-    if stop and ((is_logged and is_prompt) or stop.why in _FAILOVER_RESULTS):
-        return _End(stop.line, stop.line)
+    if current.stop is not None and _is_exact_end(current, current.stop, is_direct):
+        return _End(current.stop.line, current.stop.line)
+    latest = min(_lines_after_end(current, successor, logs), key=lambda line: line.time, default=None)
+    return _End(_last_sign_of_life(current, latest), latest)
 
-    limits = [stop.line] if stop else []
-    if successor and not successor.election.is_implied and not 0 < successor.election.term < election.term:
+
+def _is_exact_end(current: _Leadership, stop: Fact, is_direct: bool) -> bool:
+    """Return whether the leader has logged the end as it happened, and not when it heard of it."""
+    if stop.why in FAILOVER_RESULTS:
+        return True
+    if stop.is_late or stop.why == Ending.RESTARTED or stop not in current.facts:
+        return False
+    return is_direct or stop.why in OWN_DECISIONS
+
+
+def _lines_after_end(current: _Leadership, successor: _Leadership | None, logs: Logs) -> Iterator[Line]:
+    """Yield each line at which the leadership must be over."""
+    if current.stop is not None:
+        yield current.stop.line
+    if successor is not None and _replaces(successor.election, current.election):
         # A leader that hands over still leads during the candidacy, which only its own log would show.
-        has_both_logs = election.node in logs.ends and not successor.is_late
+        has_both_logs = current.election.node in logs.ends and not successor.is_late
         candidacy = _candidacy(current.facts, successor.election) if has_both_logs else None
-        limits.append((candidacy or successor.election).line)
+        yield (candidacy or successor.election).line
     if _has_all_logs(logs) and (desertion := _desertion(current.facts, len(logs.nodes))):
-        limits.append(desertion)
-    latest = min(limits, key=lambda line: line.time, default=None)
+        yield desertion
 
-    # Only the leader's own lines show that it is alive: a follower goes on naming a leader that has crashed.
-    signs = [] if current.is_late else [election.line]
-    holds = (fact.line for fact in current.facts if fact.kind is FactKind.HOLDS and fact.node == election.node)
-    # A leader that wakes from a pause acts as one for a moment before it steps down.
-    until = min(latest.time if latest else inf, stop.line.time - CLOCK_SKEW_SECONDS if stop else inf)
-    signs += [line for line in holds if line.time < until]
-    return _End(signs[-1] if signs else None, latest)
+
+def _replaces(later: Fact, earlier: Fact) -> bool:
+    is_of_older_term = 0 < later.term < earlier.term
+    return not (later.is_implied or is_of_older_term)
+
+
+def _last_sign_of_life(current: _Leadership, latest_end: Line | None) -> Line | None:
+    """Only the leader's own lines count: a follower goes on naming a leader that has crashed."""
+    until = latest_end.time if latest_end else inf
+    if current.stop is not None:  # a leader that wakes from a pause acts as one for a moment before it steps down
+        until = min(until, current.stop.line.time - CLOCK_SKEW_SECONDS)
+    own = (fact for fact in reversed(current.facts) if fact.node == current.election.node)
+    holds = (fact.line for fact in own if fact.kind is FactKind.HOLDS and fact.line.time < until)
+    return next(holds, None if current.is_late else current.election.line)
 
 
 def _desertion(facts: Sequence[Fact], size: int) -> Line | None:
@@ -357,7 +365,8 @@ def _cause(previous: _Leadership, election: Fact, is_direct: bool, logs: Logs) -
 
     stop = previous.stop
     began = (candidacy or election).line.time
-    if (is_direct or _has_all_logs(logs)) and stop and stop.why in _CAUSES and stop.line.time <= began:
+    is_next_election = is_direct or _has_all_logs(logs)  # else an unseen leader may lie between
+    if is_next_election and stop and stop.why in CAUSES and stop.line.time <= began:
         return f"{stop.node} {stop.why}"
     return _timeout(previous.facts, candidacy)
 

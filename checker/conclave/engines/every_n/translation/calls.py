@@ -258,7 +258,7 @@ def _call_variable_method(
 ) -> Any:
     if place.leaf.is_network:
         methods = _NETWORK_METHODS
-        remedy = "use send, between, count or drop"
+        remedy = "use send, broadcast, between, count or drop"
     elif place.is_set:
         methods = _SET_METHODS
         remedy = "use add, discard, remove, clear, or the operators |, & and -"
@@ -298,6 +298,28 @@ def _send(ctx: Evaluator, network: Place, /, source: Any, target: Any, message: 
     ctx.write(leaf, Write(z3.And(ctx.path, arrives), keys, new_value))
 
 
+def _broadcast(ctx: Evaluator, network: Place, /, source: Any, message: Any, to: Any = None) -> None:
+    if ctx.vocabulary.attribute(network.leaf.variable).ends:
+        raise Untranslatable("on a network with parties", "call send in a loop")
+    given = network, symbolic_values.all_of(network.leaf.keys[0]), source, message
+    if to is None:
+        ctx.call(_send_to_others, given)
+    else:
+        ctx.call(_send_to_some, [*given, to])
+
+
+def _send_to_others(net: Any, nodes: Any, source: Any, message: Any) -> None:
+    for target in nodes:
+        if target != source:
+            net.send(source, target, message)
+
+
+def _send_to_some(net: Any, nodes: Any, source: Any, message: Any, to: Any) -> None:
+    for target in nodes:
+        if any(target == named for named in to):
+            net.send(source, target, message)
+
+
 def _between(ctx: Evaluator, network: Place, /, source: Any, target: Any) -> SymbolicCollection:
     return variables.contents(ctx, _link(network, source, target))
 
@@ -309,6 +331,7 @@ def _remove(ctx: Evaluator, place: Place, element: Any, /) -> None:
 
 _NETWORK_METHODS: dict[str, Callable[..., Any]] = {
     "send": _send,
+    "broadcast": _broadcast,
     "between": _between,
     "count": lambda ctx, network, /, source, target: length(ctx, _between(ctx, network, source, target)),
     "drop": lambda ctx, network, /, source, target: variables.clear(ctx, _link(network, source, target)),

@@ -191,8 +191,9 @@ class _Walk:
             yield from self._body(callee, _Scope(scope.source, names, callers))
         elif not isinstance(callee, _Variable):
             yield from self.call(callee, arguments, keywords, callers)
-        elif name == "send" and callee.name in self._model.networks:
-            message = keywords.get("message", arguments[-1] if arguments else UNKNOWN)
+        elif name in ("send", "broadcast") and callee.name in self._model.networks:
+            given = arguments[2 if name == "send" else 1 :]
+            message = keywords.get("message", given[0] if given else UNKNOWN)
             yield from self._effect(EffectKind.SEND, callee, node, message, scope)
         elif name in MUTATING_METHODS:
             yield from self._effect(EffectKind.WRITE, callee, node, UNKNOWN, scope)

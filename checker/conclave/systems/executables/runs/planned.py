@@ -2,14 +2,17 @@
 
 Each fault of a plan strikes. If its place does not come, it takes the next step that sends.
 After the last one, a run ends as soon as it has settled. If that takes several failovers, it ``is_unrecovered``.
+
+A fault is *waiting* until it strikes, then *lasting* until its end is due, and then *just ended*, which is a place for
+the next one. A stall is *armed* while its link has no message yet. ``_Stage`` says which of these the run waits for.
 """
 
 from __future__ import annotations
 
 import re
-from collections import Counter
 from collections.abc import Hashable, Iterable, Sequence
 from dataclasses import dataclass
+from enum import Enum
 from functools import lru_cache
 from itertools import product
 from random import Random
@@ -19,6 +22,7 @@ from conclave.language.properties import Property
 from conclave.systems.actors.process import ActorEvent, InternedMessage
 from conclave.systems.executables.live.states import NEVER, TimedState
 from conclave.systems.executables.runs.loop import PlainRun, Sent
+from conclave.systems.executables.runs.place_counter import PlaceCounter
 from conclave.systems.executables.runs.plans import (
     ELECTED,
     END,
@@ -61,6 +65,16 @@ class _Lasting:
     end: int
 
 
+class _Stage(Enum):
+    """What a run in which no step is due does next. The first that applies counts."""
+
+    AFTER_END = "offers the end of a fault as a place"
+    CUT_SHORT = "stops, since its plan asks only for the first steps after an election"
+    DURING_FAULT = "lets time pass until a fault ends"
+    BEFORE_FAULT = "waits for the place of the next fault"
+    RECOVERING = "waits until it has settled"
+
+
 class PlannedRun(PlainRun):
     """The run of a plan. It adds the places that it meets to ``places``."""
 
@@ -68,14 +82,8 @@ class PlannedRun(PlainRun):
         super().__init__(rules, properties, plan.seeds, plan.order)
         self.plan = plan
         self.is_unrecovered = False
-        self.new_places: dict[Hashable, int] = {}
-        """Those that no earlier run has reached without a fault, with their times."""
+        self.places = PlaceCounter(places)
         self._scale = scale
-        self._all_places = places
-        self._places = places.setdefault("", {})
-        self._counts = Counter[Hashable]()
-        self._recent: set[Hashable] = set()
-        """The places since the last change of a leader."""
         self._waiting = [*plan.faults]
         self._attempts = 0
         self._lasting: list[_Lasting] = []
@@ -92,33 +100,43 @@ class PlannedRun(PlainRun):
             elif not self._end_faults() and not self.take_step() and not self._wait():
                 return
 
+    @property
+    def _stage(self) -> _Stage:
+        brief = self.plan.brief
+        if self._just_ended:
+            return _Stage.AFTER_END
+        if brief and self.first_leader is not None and len(self.choices) > self.first_leader + brief:
+            return _Stage.CUT_SHORT
+        if self._lasting:
+            return _Stage.DURING_FAULT
+        return _Stage.BEFORE_FAULT if self._waiting else _Stage.RECOVERING
+
     def _wait(self) -> bool:
         """Nothing is due. Let something happen, and return whether the run goes on."""
-        if self._just_ended:
-            self._reach([END], self._just_ended.pop(), [])
-            return True
-        if (
-            self.plan.brief
-            and self.first_leader is not None
-            and len(self.choices) > self.first_leader + self.plan.brief
-        ):
-            return False
-        if self._lasting:
-            if not self.pass_time(min(one.end for one in self._lasting)):  # time does not pass if nothing waits for it
-                min(self._lasting, key=lambda one: one.end).end = self.now
-            return True
-        return self._await_place() if self._waiting else self._await_recovery()
+        match self._stage:
+            case _Stage.AFTER_END:
+                self._reach([END], self._just_ended.pop(), [])
+            case _Stage.CUT_SHORT:
+                return False
+            case _Stage.DURING_FAULT:
+                first = min(self._lasting, key=lambda one: one.end)
+                if not self.pass_time(first.end):  # time does not pass if nothing waits for it
+                    first.end = self.now
+            case _Stage.BEFORE_FAULT:
+                self._await_place()
+            case _Stage.RECOVERING:
+                return self._await_recovery()
+        return True
 
-    def _await_place(self) -> bool:
+    def _await_place(self) -> None:
         fault = self._waiting[0]
         failover = self._scale.failover
         end = self.last_fault + max(_FAILOVERS_FOR_PLACE * failover, self.plan.linger)
-        is_expected = self.plan.linger or fault.place in (SEND, WAKING) or fault.place in self._recent
+        is_expected = self.plan.linger or fault.place in (SEND, WAKING) or self.places.is_recent(fault.place)
         if not is_expected and self.leaders and self.is_settled(failover):
             self._postpone()
         elif not self.pass_time(end):
             self._strike(self._random.randrange(self.system.n), [], may_retry=False)
-        return True
 
     def _await_recovery(self) -> bool:
         failover = self._scale.failover
@@ -139,9 +157,9 @@ class PlannedRun(PlainRun):
 
     def _on_step(self, before: TimedState, after: TimedState, event: ActorEvent, sent: Sent) -> None:
         if after.leader != before.leader or after.term != before.term:
-            self._recent.clear()
+            self.places.note_change()
         if after.leader == after.me and before.leader != after.me:
-            self._counts[ELECTED] = 0
+            self.places.note_election()
             for one in self._lasting:
                 if one.fault.until is Until.SUCCESSOR and after.me not in one.leaders:
                     one.end = min(one.end, self.now + one.fault.length)
@@ -155,7 +173,7 @@ class PlannedRun(PlainRun):
         labels = tuple([message.value.label for _, message in sent])
         targets = [target for target, _ in sent]
         places: list[Hashable] = [(_role(before), event.kind, _kinds((cause,)), _role(after), _kinds(labels))]
-        if ELECTED in self._counts:
+        if self.places.has_election:
             places.append(ELECTED)
         if targets:
             places.append(SEND)
@@ -176,20 +194,15 @@ class PlannedRun(PlainRun):
 
     def _reach(self, places: Sequence[Hashable], process: int, peers: list[int]) -> None:
         for place in places:
-            count = self._counts[place] = self._counts[place] + 1
-            self._recent.add(place)
-            if place not in self._places and self._places is self._all_places[""]:
-                self.new_places[place] = self.now
-            if count > self._places.get(place, 0):
-                self._places[place] = count
+            self.places.reach(place, self.now)
         fault = self._waiting[0] if self._waiting else None
-        if fault is not None and fault.place in places and self._counts[fault.place] >= fault.occurrence:
+        if fault is not None and fault.place in places and self.places.count(fault.place) >= fault.occurrence:
             self._strike(process, self.leaders if fault.place == TO_LEADER else peers)
             while self._waiting and not self._waiting[0].occurrence and not self.violations and not self.is_over:
                 self._strike(process, peers)
 
     def _postpone(self) -> None:
-        self._waiting[0] = self._waiting[0]._replace(place=SEND, occurrence=self._counts[SEND] + 1)
+        self._waiting[0] = self._waiting[0]._replace(place=SEND, occurrence=self.places.count(SEND) + 1)
 
     # Faults
 
@@ -224,9 +237,7 @@ class PlannedRun(PlainRun):
         del self._waiting[0]
         self._attempts = 0
         if values is not None:
-            self._counts = Counter()
-            self._recent.clear()
-            self._places = self._all_places.setdefault(rule.name, {})
+            self.places.note_fault(rule.name)
             self._plan_end(fault, values, leaders, min(victim, peer) if victim >= n else victim)
 
     def _stall_links(self) -> None:
@@ -283,7 +294,7 @@ class PlannedRun(PlainRun):
                 if one.fault.rule == STALL and one.values in self._armed:
                     self._armed.remove(one.values)
                 elif self.take_fault(one.rule, one.values):
-                    self._recent.clear()
+                    self.places.note_change()
                     self._just_ended.append(one.victim)
                 return True
         return False

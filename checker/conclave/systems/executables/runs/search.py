@@ -220,7 +220,7 @@ class Search:
                 plan = planner.brief() if is_brief else planner.long()
 
             run = self.perform(plan, knowledge, names)
-            sweep += (one for place, time in run.new_places.items() for one in planner.sweep(plan, place, time))
+            sweep += (one for place, time in run.places.new.items() for one in planner.sweep(plan, place, time))
             spent[bool(plan.brief)] += run.work + _EVENTS_PER_FAILURE * (NO_MODEL_ERROR.name in run.violations)
             self._note_margin(run, knowledge)
             yield self._summary(run, knowledge.scale, names)

@@ -12,7 +12,8 @@ from dataclasses import replace
 from typing import Any
 
 from conclave.semantics.traces.trace_text import join_with_and
-from conclave.systems.logs.event import RESTARTED, SEEN, FactKind, Logs
+from conclave.systems.logs.endings import Ending
+from conclave.systems.logs.event import SEEN, FactKind, Logs
 from conclave.systems.logs.event_parser import RAFT, RaftParser, build_logs, parse_members
 from conclave.systems.logs.format import (
     IRRELEVANT,
@@ -162,7 +163,7 @@ class _EtcdParser(RaftParser):
 
     def on_start(self, fields: Fields) -> None:
         term = _term(fields["term"])
-        self.step_down_reason = RESTARTED
+        self.step_down_reason = Ending.RESTARTED
         if self.role:
             self.drop_unpersisted_steps(term)
             self.begin("crash")
@@ -211,14 +212,14 @@ class _EtcdParser(RaftParser):
             self.before(role="FOLLOWER")
 
     def on_hand_over(self, fields: Fields) -> None:
-        self.step_down_reason = "handed over"
+        self.step_down_reason = Ending.HANDED_OVER
         self.transfer_time = self.entry.line.time
 
     def on_lose_quorum(self, fields: Fields) -> None:
         self.time_out()
         self.will_follow = True
         self.before(role="LEADER")
-        self.step_down_reason = "lost its majority"
+        self.step_down_reason = Ending.LOST_MAJORITY
 
     def on_higher(self, fields: Fields) -> None:
         """Handle a message with a higher term. For a vote request, the next lines continue this step."""
@@ -230,7 +231,7 @@ class _EtcdParser(RaftParser):
         if self.first_term is None:
             self.first_term = _term(fields["old"])
         self.will_follow = True
-        if self.step_down_reason != "handed over" or self.entry.line.time > self.transfer_time + TRANSFER_SECONDS:
+        if self.step_down_reason != Ending.HANDED_OVER or self.entry.line.time > self.transfer_time + TRANSFER_SECONDS:
             self.step_down_reason = f"heard of a later term from {sender}"
 
     def on_lower(self, fields: Fields) -> None:

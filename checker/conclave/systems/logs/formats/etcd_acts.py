@@ -4,6 +4,7 @@ from collections.abc import Iterator, Sequence
 
 from conclave.systems.logs.acts import Act, ActKind, Evidence
 from conclave.systems.logs.elections import NO_RESPONSE
+from conclave.systems.logs.endings import Ending
 from conclave.systems.logs.format import LogEntry, MemberLogs
 from conclave.systems.logs.log_line import Line
 
@@ -73,9 +74,9 @@ class _RoleTracker:
             case "quorum":
                 yield Act(ActKind.SIZE, entry.line, needed=int(entry.fields["needed"]))
             case "lose_quorum":
-                yield Act(ActKind.IMPLY, entry.line, why="lost its majority")
+                yield Act(ActKind.IMPLY, entry.line, why=Ending.LOST_MAJORITY)
             case "hand_over":
-                yield Act(ActKind.IMPLY, entry.line, why="handed over")
+                yield Act(ActKind.IMPLY, entry.line, why=Ending.HANDED_OVER)
 
     def acts_before_term(self, entry: LogEntry, term: int) -> Iterator[Act]:
         """Yield the acts that end something: an earlier term, a leadership, or a pre-vote."""

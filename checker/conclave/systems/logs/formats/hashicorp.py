@@ -16,7 +16,8 @@ from itertools import pairwise
 from math import inf
 
 from conclave.semantics.traces.trace_text import printable
-from conclave.systems.logs.event import RESTARTED, Event, FactKind, Logs
+from conclave.systems.logs.endings import Ending
+from conclave.systems.logs.event import Event, FactKind, Logs
 from conclave.systems.logs.event_parser import RAFT, RULES, RaftParser, build_logs
 from conclave.systems.logs.format import UNNAMED, Fields, LogEntry, LogFormat, MemberLogs
 from conclave.systems.logs.formats.hashicorp_acts import evidence, step_down_reason
@@ -148,7 +149,7 @@ class _HashicorpParser(RaftParser):
     def on_start(self, fields: Fields) -> None:
         is_new = fields["index"] == "0"
         if self.steps:
-            self.end_lead(RESTARTED)
+            self.end_lead(Ending.RESTARTED)
             if is_new:
                 past_terms = (win.term for win in self.pending_votes if win.line.time < self.entry.line.time)
                 self.vote(max(past_terms, default=0))
@@ -263,7 +264,7 @@ class _HashicorpParser(RaftParser):
     on_stale = on_leave = on_lose_quorum
 
     def on_stop(self, fields: Fields) -> None:
-        self.end_lead("was stopped")
+        self.end_lead(Ending.STOPPED)
 
 
 class _Cluster:

@@ -5,6 +5,7 @@ from itertools import takewhile
 
 from conclave.systems.logs.acts import Act, ActKind, Evidence
 from conclave.systems.logs.elections import NO_RESPONSE
+from conclave.systems.logs.endings import Ending
 from conclave.systems.logs.format import LogEntry, MemberLogs
 from conclave.systems.logs.log_line import Line
 
@@ -16,7 +17,7 @@ REFUSALS = {
     "configuration": "the candidate is no member",
 }
 
-STEPS_DOWN = {"lose_quorum": "lost its majority", "stale": "heard of a later term", "leave": "left the cluster"}
+STEPS_DOWN = {"lose_quorum": Ending.LOST_MAJORITY, "stale": "heard of a later term", "leave": Ending.LEFT}
 
 
 def step_down_reason(entry: LogEntry) -> str:

@@ -9,6 +9,7 @@ from collections import Counter
 from collections.abc import Iterator, Sequence
 from typing import Any
 
+from conclave.systems.logs.endings import Ending
 from conclave.systems.logs.event import HEARD, FactKind, Logs
 from conclave.systems.logs.event_parser import RAFT, RaftParser, build_logs, parse_members
 from conclave.systems.logs.format import Fields, LogEntry, LogFormat, MemberLogs
@@ -233,7 +234,7 @@ class _MongoParser(RaftParser):
 
     def on_lose_quorum(self, fields: Fields) -> None:
         if self.is_leader or not self.steps:
-            self.step_down("lost its majority")
+            self.step_down(Ending.LOST_MAJORITY)
 
     def on_own_vote(self, fields: Fields) -> None:
         if len(self.steps) < 3 and self.role != "CANDIDATE":  # the log begins in the middle of its election

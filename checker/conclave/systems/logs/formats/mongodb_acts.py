@@ -7,6 +7,7 @@ from collections.abc import Iterator, Sequence
 
 from conclave.systems.logs.acts import Act, ActKind, Evidence
 from conclave.systems.logs.elections import NO_RESPONSE
+from conclave.systems.logs.endings import Ending
 from conclave.systems.logs.format import LogEntry, MemberLogs
 
 MAX_REASON_LENGTH = 120
@@ -14,7 +15,7 @@ MAX_REASON_LENGTH = 120
 MAX_VOTERS = 7
 """MongoDB allows no more voting members in a replica set."""
 
-STEPS_DOWN = {"higher": "heard of a later term", "lose_quorum": "lost its majority", "hand_over": "handed over"}
+STEPS_DOWN = {"higher": "heard of a later term", "lose_quorum": Ending.LOST_MAJORITY, "hand_over": Ending.HANDED_OVER}
 
 
 def evidence(members: MemberLogs, ambiguous: frozenset[str]) -> Evidence:

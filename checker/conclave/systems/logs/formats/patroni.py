@@ -12,7 +12,8 @@ from itertools import pairwise
 
 from conclave.language.params import UNLIMITED
 from conclave.semantics.traces.trace_text import printable
-from conclave.systems.logs.event import MAYBE_RESTART, RESTARTED, Fact, FactKind, Logs
+from conclave.systems.logs.endings import Ending
+from conclave.systems.logs.event import MAYBE_RESTART, Fact, FactKind, Logs
 from conclave.systems.logs.event_parser import EventParser, build_logs
 from conclave.systems.logs.format import Fields, LogEntry, LogFormat, MemberLogs, finder
 from conclave.systems.logs.formats.patroni_acts import ASIDES, HANG_SECONDS, HOLDS, REASONS, STEPS_DOWN, evidence
@@ -62,7 +63,7 @@ class _PatroniParser(EventParser):
             self.observe()
             self.add_fact(FactKind.STARTS, why=MAYBE_RESTART)
         elif self.recovery_step != "restart":
-            self.end_lead(RESTARTED)
+            self.end_lead(Ending.RESTARTED)
             self.stop("crash", "restart")
             self.sees = None
             self.add_fact(FactKind.STARTS, why="again")
@@ -128,7 +129,7 @@ class _PatroniParser(EventParser):
         if self.is_leader and self.last is not None and self.entry.line.time - self.last.time > HANG_SECONDS:
             self.stop("hang", "go_on")
         is_lost = self.saw_other or fields.get("cause") == "do not have"
-        self.step_down("had lost the lock" if is_lost else "could not renew its lock")
+        self.step_down("had lost the lock" if is_lost else Ending.NOT_RENEWED)
 
     def on_demoted(self, fields: Fields) -> None:
         """Old versions log only this result of a demotion; later ones announce the demotion first."""

@@ -3,6 +3,7 @@
 from collections.abc import Iterator, Sequence
 
 from conclave.systems.logs.acts import Act, ActKind, Evidence
+from conclave.systems.logs.endings import Ending
 from conclave.systems.logs.format import LogEntry, MemberLogs
 
 HANG_SECONDS = 15.0
@@ -23,10 +24,10 @@ REASONS = {
 }
 
 STEPS_DOWN = {
-    **dict.fromkeys(("offline", "DCS is not"), "did not reach the DCS"),
-    **dict.fromkeys(("demote", "failed to update"), "could not renew its lock"),
+    **dict.fromkeys(("offline", "DCS is not"), Ending.NO_STORE),
+    **dict.fromkeys(("demote", "failed to update"), Ending.NOT_RENEWED),
     "do not have": "had lost the lock",
-    "release": "released the lock",
+    "release": Ending.RELEASED,
 }
 """Reasons for stepping down, by pattern name or by the logged cause."""
 

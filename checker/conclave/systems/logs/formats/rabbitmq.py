@@ -17,6 +17,7 @@ from math import inf
 from typing import NamedTuple
 from urllib.parse import unquote
 
+from conclave.systems.logs.endings import Ending
 from conclave.systems.logs.event import FactKind, Logs
 from conclave.systems.logs.event_parser import RAFT, RaftParser, build_logs, parse_members
 from conclave.systems.logs.format import IRRELEVANT, ByFile, Fields, LogEntry, LogFormat, MemberLogs, Mention, finder
@@ -143,10 +144,10 @@ class _RabbitParser(RaftParser):
         self.leader = None
 
     def on_stop(self, fields: Fields) -> None:
-        self.end_lead("was stopped")
+        self.end_lead(Ending.STOPPED)
 
     def on_delete(self, fields: Fields) -> None:
-        self.end_lead("was deleted")
+        self.end_lead(Ending.DELETED)
 
     def on_vote(self, fields: Fields) -> None:
         term = int(fields["term"])

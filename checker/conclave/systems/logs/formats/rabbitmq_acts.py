@@ -3,12 +3,13 @@
 from collections.abc import Iterator, Sequence
 
 from conclave.systems.logs.acts import Act, ActKind, Evidence
+from conclave.systems.logs.endings import Ending
 from conclave.systems.logs.format import LogEntry, MemberLogs
 
 CORRECTION_SECONDS = 2.0
 """A node that pairs the previous leader with a new term logs its next line about the queue within this time."""
 
-STEPS_DOWN = {"hand_over": "went to await_condition", "abdicate": "heard of a later term", "end": "stepped down"}
+STEPS_DOWN = {"hand_over": Ending.AWAITS_CONDITION, "abdicate": "heard of a later term", "end": "stepped down"}
 
 
 def step_down_reason(entry: LogEntry) -> str:

@@ -18,6 +18,7 @@ from typing import Any
 from conclave.language.network import Order
 from conclave.language.params import UNLIMITED
 from conclave.semantics.traces.trace_text import join_with_and
+from conclave.systems.logs.endings import Ending
 from conclave.systems.logs.event import MAYBE_RESTART, FactKind, Logs
 from conclave.systems.logs.event_parser import EventParser, build_logs, parse_members
 from conclave.systems.logs.format import (
@@ -227,7 +228,7 @@ class _SentinelParser(EventParser):
     def on_reset(self, fields: Fields) -> None:
         """Handle an operator's reset, which clears the sentinel's observations and its failover."""
         self.observe().given.update(is_down=False, phase="WATCH")
-        self.end_lead("was reset")
+        self.end_lead(Ending.RESET)
 
     def on_down(self, fields: Fields) -> None:
         """Record the sentinel's view of the primary, whose true state is not logged."""
@@ -314,7 +315,7 @@ class _SentinelParser(EventParser):
 
     def on_no_replica(self, fields: Fields) -> None:
         self.on_abort(fields)
-        self.end_lead("found no replica")
+        self.end_lead(Ending.NO_REPLICA)
 
     def on_promote(self, fields: Fields) -> None:
         server = self.cluster.server(fields)
@@ -322,7 +323,7 @@ class _SentinelParser(EventParser):
         if self.has_other_votes:
             event.given["primary"] = (server + 1) % self.cluster.size
         self.after(primary=server)
-        self.end_lead("finished the failover")
+        self.end_lead(Ending.FAILOVER_FINISHED)
 
     def on_update(self, fields: Fields) -> None:
         """Handle a configuration update; the next line names the new primary."""

@@ -6,6 +6,7 @@ A candidate requests votes in the latest epoch that it knows, which may be later
 from collections.abc import Iterator, Sequence
 
 from conclave.systems.logs.acts import Act, ActKind, Evidence
+from conclave.systems.logs.endings import Ending
 from conclave.systems.logs.format import LogEntry, MemberLogs
 from conclave.systems.logs.log_line import Line
 
@@ -78,7 +79,7 @@ class _FailoverTracker:
                 case "abort":
                     yield self.abort(entry.line)
                 case "promote":
-                    yield Act(ActKind.IMPLY, entry.line, why="promoted a replica")
+                    yield Act(ActKind.IMPLY, entry.line, why=Ending.PROMOTED)
                 case "no_replica":
                     yield Act(ActKind.FAIL, entry.line, why="was elected, and found no replica to promote")
                 case _:

@@ -15,7 +15,8 @@ from conclave.base.errors import UsageError
 from conclave.language.network import Order
 from conclave.language.params import UNLIMITED
 from conclave.semantics.traces.trace_text import join_with_and
-from conclave.systems.logs.event import HEARD, MAYBE_RESTART, RESTARTED, Event, FactKind, Logs, merge_value
+from conclave.systems.logs.endings import Ending
+from conclave.systems.logs.event import HEARD, MAYBE_RESTART, Event, FactKind, Logs, merge_value
 from conclave.systems.logs.event_parser import EventParser, parse_members
 from conclave.systems.logs.format import IRRELEVANT, Fields, LogEntry, LogFormat, MemberLogs, Mention, finder
 from conclave.systems.logs.formats.zookeeper_acts import evidence, parse_hex
@@ -135,7 +136,7 @@ class _ZooKeeperParser(EventParser):
         if state == "LEADING" and self.is_leader is False:
             self.add_fact(FactKind.LEADS, self.round)
         elif state != "LEADING" and self.is_leader:
-            self.add_fact(FactKind.ENDS, self.round, f"became {state}" if state else RESTARTED)
+            self.add_fact(FactKind.ENDS, self.round, f"became {state}" if state else Ending.RESTARTED)
         self.is_leader = state == "LEADING"
 
     def take_proposal(self) -> dict[str, Any]:
