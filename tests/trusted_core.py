@@ -124,6 +124,7 @@ TOOL_ENTRIES = (
     "checking/verdicts/credits.py",
     # A model's name may be that of an upgrade, or of a revision.
     "loading/versions/names.py",
+    "loading/versions/paths.py",
     # Which method fits a request.
     "engines/smt/effort.py",
     "engines/zones/locality.py",

@@ -4,6 +4,7 @@ import pytest
 
 from conclave import check
 from conclave.errors import ModelMistake
+from tests.editing import edited
 
 pytestmark = [pytest.mark.soundness, pytest.mark.filterwarnings("ignore::conclave.errors.ConclaveWarning")]
 
@@ -46,7 +47,7 @@ CASES = [
 
 
 def checked(tmp_path, name, statement, **options):
-    (tmp_path / name).write_text(CLAIMS.replace("SEND", statement))
+    (tmp_path / name).write_text(edited(CLAIMS, "SEND", statement))
     return check(str(tmp_path / name), properties="hears only others", **options)
 
 

@@ -7,6 +7,7 @@ Start with ``main.py``, which dispatches to one module per subcommand. Each has 
 * ``show.py`` and the modules named after it format results for the terminal, and ``as_json.py`` for ``--json``.
 * ``verdict_meanings.py`` has the words of a verdict's line, and ``next_step.py`` the command that ends a result.
 * ``reports/`` has all other views of a result: diagrams, pages, and files for other tools.
+* ``tla/`` writes a model as TLA+, for ``export.py``.
 * ``manual/`` finds what ``conclave help`` shows.
 * ``watch.py`` repeats a command when a file is saved, and ``forked_command.py`` starts each repetition.
 * ``api.py`` is the Python interface, and ``public_names.py`` lists what ``import conclave`` offers.

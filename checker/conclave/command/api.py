@@ -423,13 +423,16 @@ def check_upgrade(
         upgrade = check_upgrade("lock", "lock", n=2, rollbacks=0, properties="uniqueness")
         assert upgrade.holds
     """
+    from conclave.loading.find_model import find_model
     from conclave.loading.versions.names import find_version
     from conclave.loading.versions.old_tree import ModelVersion
     from conclave.regression.upgrading import Release, UpgradeCheck
 
     def release(version: type[Model] | str | PathLike[str], own: Mapping[str, Any] | None) -> Release:
         name, model = _resolve_model(version)
-        return Release(name, ModelVersion("", model) if isinstance(version, type) else find_version(name), own or {})
+        return Release(
+            name, ModelVersion("", model) if isinstance(version, type) else find_version(name, find_model), own or {}
+        )
 
     def check_row(model: Model, name: str, names: Sequence[str], wider: int) -> Run:
         return replace(check(model, properties=names, seconds=seconds, wider=wider), name=name)

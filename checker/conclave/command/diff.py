@@ -183,10 +183,11 @@ def _print_totals(changes: Sequence[VersionChange], skipped: Sequence[NotCompare
 
 
 def _compare_named(args: argparse.Namespace, stack: ExitStack) -> Iterator[VersionChange | NotCompared]:
+    from conclave.loading.find_model import find_model
     from conclave.loading.versions.old_tree import load_version, root_of_repository
     from conclave.regression.comparing.changed_models import suites_of_repository
 
-    old, new = (stack.enter_context(load_version(name)) for name in (args.old, args.new))
+    old, new = (stack.enter_context(load_version(name, find_model)) for name in (args.old, args.new))
     suites: list[Suite] = []
     if not args.parameters:
         with suppress(UsageError):  # outside of a repository

@@ -96,10 +96,27 @@ def checked_export(model: Model, name: str, properties: Sequence[str], seconds: 
     request = Request(first_question(model), name, names, deadline=Deadline(seconds), options=options)
     request = request.with_policy(is_bounded=True, prefers_zones=False).with_question(tries_competition=False)
     result = run_engine(request.with_tactics(ends_growth=False))
-    if timing_of(model).has_durations and any(verdict.lacked_resources for verdict in result.verdicts):
-        problem = f"TLA+ needs time in single ticks of {timing_of(model).resolution}, which make too many states"
-        raise UsageError(f"{problem}: choose rounder durations, fewer nodes or slow_links=0, or give more --seconds")
+    _require_whole_search(result)
     return result, export(result, request.about(result.model).selection, _scope(result))
+
+
+def _require_whole_search(result: Run) -> None:
+    """Otherwise the sizes may be too small, and TLC would check another model."""
+    from conclave.language.properties import NO_MODEL_ERROR
+    from conclave.language.timeouts.timing import timing_of
+    from conclave.semantics.results.verdict import Outcome
+
+    verdict = result.verdict(NO_MODEL_ERROR.name)
+    timing = timing_of(result.model)
+    if verdict.outcome is not Outcome.UNKNOWN:
+        return
+    if not verdict.lacked_resources:
+        problem = f"TLC needs finitely many states, but {str(verdict.reason).partition('. ')[0]}"
+        raise UsageError(f"{problem}\n    bound what grows with within(...), or declare a Counter")
+    if timing.has_durations:
+        problem = f"TLA+ needs time in single ticks of {timing.resolution}, which make too many states"
+        raise UsageError(f"{problem}: choose rounder durations, fewer nodes or slow_links=0, or give more --seconds")
+    raise UsageError("the check has not ended, and TLC is slower: choose fewer nodes or faults, or give more --seconds")
 
 
 def _scope(result: Run) -> str:
@@ -112,7 +129,7 @@ def _expectation(configuration: Configuration, result: Run) -> str:
     names = ", ".join(configuration.properties)
     if configuration.finds_violation is False:
         count = "" if configuration.states is None else f" in {plural(configuration.states, 'distinct state')}"
-        return f"no error{count}: {names}"
+        return f"no error{count}: {names}" + (f"; but {configuration.caveat}" if configuration.caveat else "")
     verdict = result.verdict(names)
     if configuration.finds_violation is None:
         return f"nothing, since Conclave has no verdict on {names}: {verdict.reason}"

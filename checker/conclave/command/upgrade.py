@@ -83,6 +83,7 @@ def _assignments(words: Sequence[str]) -> dict[str, str]:
 
 
 def _releases(names: list[str], old: Sequence[str], new: Sequence[str]) -> list[Release]:
+    from conclave.loading.find_model import find_model
     from conclave.loading.versions.names import find_version
     from conclave.regression.upgrading import Release
 
@@ -91,7 +92,9 @@ def _releases(names: list[str], old: Sequence[str], new: Sequence[str]) -> list[
     if len(names) < 2:
         raise UsageError("give two or more versions, the oldest first, or one model with --old NAME=VALUE")
     own = [old, *[()] * (len(names) - 2), new]
-    return [Release(name, find_version(name), _assignments(one)) for name, one in zip(names, own, strict=True)]
+    return [
+        Release(name, find_version(name, find_model), _assignments(one)) for name, one in zip(names, own, strict=True)
+    ]
 
 
 def _check(args: argparse.Namespace, model: Model, name: str, properties: Sequence[str], wider: int) -> Run:

@@ -28,10 +28,9 @@ from conclave.language.diagnostics.source_positions import class_position
 from conclave.language.election import Election
 from conclave.language.model import Model
 from conclave.language.properties import abstractions_of
+from conclave.loading.versions.paths import ARROW, names_revision
 from conclave.semantics.frontend.source import expression_at
 
-ARROW = " -> "
-"""It joins the versions in the name of a rolling upgrade."""
 _sources: dict[str, dict[Path, bytes | None]] = {}
 """For each loaded model module: the contents of its file (first) and of the sibling files that it may import."""
 
@@ -83,10 +82,10 @@ def find_model(name: str) -> type[Model]:
 
     Raise ``UsageError`` if there is no such model, and ``ModelMistake`` if its file cannot be loaded.
     """
-    if ARROW in name or ((found := re.match(r"[^:]+(?<!\.py):[^:]+\.py(?=:|$)", name)) and not Path(found[0]).exists()):
+    if ARROW in name or names_revision(name):
         from conclave.loading.versions.names import find_versions
 
-        return find_versions(name)
+        return find_versions(name, find_model)
     if name.endswith(".toml"):
         raise UsageError(f"{name} is a suite, not a model: conclave check {name} checks it")
 

@@ -13,9 +13,9 @@ from conclave.language.faults.upgrades import Rollout, releases_of
 from conclave.language.model import Model
 from conclave.language.parameter_text import instantiate, parameters_from_keywords, parse_parameters
 from conclave.language.params import UNLIMITED
-from conclave.loading.find_model import ARROW
 from conclave.loading.versions.names import merged, upgrade_parameters
 from conclave.loading.versions.old_tree import ModelVersion
+from conclave.loading.versions.paths import ARROW
 from conclave.semantics.requests.property_selection import existing_properties
 from conclave.semantics.results.passing import Status, passes
 from conclave.semantics.results.verdict import Run

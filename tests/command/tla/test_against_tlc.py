@@ -19,12 +19,15 @@ from conclave import (
     Set,
     Var,
     always_eventually,
+    eventually,
     eventually_always,
     implies,
     invariant,
+    leads_to,
     reachable,
     receive,
     rule,
+    step,
     temporal,
     when,
 )
@@ -156,3 +159,51 @@ class Len(Model):
 def test_each_kind_of_type_under_awkward_names(tmp_path):
     result, exported = confirmed(Len(), tmp_path)
     assert result.holds and [one.finds_violation for one in exported.configurations] == [False, True]
+
+
+@dataclass(frozen=True)
+class Put:
+    value: Literal["a", "b"]
+
+
+@dataclass(frozen=True)
+class Ack:
+    value: bool
+    class_: bool
+
+
+class Replies(Model):
+    """Values that TLC cannot compare with each other, or negate."""
+
+    Node = Range(2)
+    value = Var(Put | Ack)
+    vote = Var(Optional(bool))
+    net = Network(Node, carries=bool, order=ANY, capacity=2)
+
+    @rule(is_good=bool)
+    def reply(self, is_good):
+        when(self.net.count(0, 1) < 2 and False not in self.net.between(0, 1) and self.vote is not False)
+        self.net.send(0, 1, is_good)
+        self.value = Put("b")
+
+    @receive(net)
+    def on_reply(self, i, sender, message):
+        self.vote = message
+        self.value = Ack(message, not message)
+
+    @temporal
+    def goes_on(self):
+        return always_eventually(step("reply")) | eventually(self.is_refused)
+
+    @temporal
+    def goes_on_after_a_refusal(self):
+        return leads_to(self.is_refused, always_eventually(step("reply")))
+
+    def is_refused(self):
+        return self.vote is False
+
+
+def test_mixed_values_and_formulas_about_steps(tmp_path):
+    _, exported = confirmed(Replies(), tmp_path)
+    assert [*exported.left_out] == ["goes on after a refusal"]
+    assert [bool(one.caveat) for one in exported.configurations] == [False, True]

@@ -58,12 +58,32 @@ class Wide(Model):
     @rule
     def leap(self):
         self.x.add(len(self.x))
+
+class Scaled(Model):
+    x = Var(Range(1_000_000), initial=999_999)
+
+    @rule
+    def shrink(self):
+        self.x = self.x * 50_000 // 100_000
+
+class Growing(Model):
+    x = Var(int)
+
+    @rule
+    def grow(self):
+        self.x += 1
 """
 
 
 @pytest.mark.parametrize(
     ("words", "reason"),
-    [("client-go n=2", "Instant"), ("wide.py", "those of TLC have 32 bits"), ("etcd --seconds 1", "ticks")],
+    [
+        ("client-go n=2", "Instant"),
+        ("wide.py:Wide", "the 32 bits of TLC"),
+        ("wide.py:Scaled", "the 32 bits of TLC"),
+        ("wide.py:Growing", "with within(...)"),
+        ("etcd --seconds 1", "ticks"),
+    ],
 )
 def test_a_refusal_names_its_reason_and_writes_nothing(capsys, tmp_path, words, reason):
     (tmp_path / "wide.py").write_text(WIDE)

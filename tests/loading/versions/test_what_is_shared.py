@@ -8,7 +8,7 @@ from conclave import check, check_upgrade
 from conclave.command.main import main
 from conclave.errors import ModelMistake
 from tests.editing import edited
-from tests.loading.versions.test_meaning import SEATS, sign
+from tests.loading.versions.seats import SEATS, sign
 
 pytestmark = [pytest.mark.soundness, pytest.mark.filterwarnings("ignore::conclave.errors.ConclaveWarning")]
 

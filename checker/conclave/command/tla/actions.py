@@ -76,7 +76,11 @@ class Actions:
         if not instance.error.is_const or instance.error.data:
             fails = self.names.new(f"{name}_fails")
             problems = dict.fromkeys(check.problem for check in instance.checks)
-            yield definition(fails, self.condition(instance.error), f"A model error: {'; or '.join(problems)}")
+            yield definition(
+                fails,
+                self.condition(instance.error),
+                f"When the next action is a model error: {'; or '.join(problems)}",
+            )
             self.failures.append(TRUE if instance.error.is_const else atom(fails))
             guard = conjunction(guard, negation(atom(fails)))
         effect = with_sharing(self.translator.assignments(instance.updates), self.names)

@@ -1,4 +1,9 @@
-"""Translates compiled expressions into terms over variables that keep their shapes."""
+"""Translates compiled expressions into terms over variables that keep their shapes.
+
+An expression is a number, a truth value or a queue of numbers. ``Translator`` finds the codec of each part that reads a
+variable, and then writes comparisons and assignments with the values themselves, as in ``role[0] = "LEADER"``. Only
+arithmetic on such a value needs its number.
+"""
 
 from collections.abc import Iterator, Mapping, Sequence
 from functools import cache, reduce
@@ -16,12 +21,14 @@ from conclave.command.tla.syntax import (
     choice,
     conjunction,
     disjunction,
+    equivalence,
     fragment,
     listed,
     literal,
     negation,
     plus,
     relation,
+    require_32_bits,
     selected,
 )
 from conclave.command.tla.values import (
@@ -59,6 +66,8 @@ class Translator:
         self.conversions = Conversions(names)
         varying = {system.cells[cell].variable for cell in system.variable_cells} or system.places.keys()
         self.variables = {name: names.new(name) for name in system.places if name in varying}
+        if not self.variables:
+            raise Inexpressible("the model has no variables")
         self._cells: dict[int, tuple[Term, Codec]] = {}
         for name, own in self.variables.items():
             typ, cells = system.places[name]
@@ -124,12 +133,13 @@ class Translator:
 
     def _equality(self, a: Expr, b: Expr) -> Term:
         if a.kind is Sort.BOOL:
-            return relation(self.truth(a), "=", self.truth(b))
+            return equivalence(self.truth(a), self.truth(b))
         if b.is_const and b.data in (0, 1) and (member := self._membership(a)):
-            return relation(member, "=", literal(bool(b.data)))
+            return equivalence(member, literal(bool(b.data)))
         codec = self._codec(a)
         if codec is not None and self._fits(b, codec):
-            return relation(self.value(a, codec), "=", self.value(b, codec))
+            pair = self.value(a, codec), self.value(b, codec)
+            return equivalence(*pair) if codec == TRUTH else relation(pair[0], "=", pair[1])
         return relation(self.number(a), "=", self.number(b))
 
     def _membership(self, bit: Expr) -> Term | None:
@@ -145,6 +155,8 @@ class Translator:
             return choice(self.truth(expr), literal(1), literal(0))
         if read := self._read(expr):
             return plus(self.conversions.to_number(read[1], read[0]), -read[2])
+        if expr.op in (Op.ADD, Op.SUB, Op.MUL, Op.BIT, Op.CONCAT):
+            require_32_bits(expr.low, expr.high)
         first = expr.args[0]
         match expr.op:
             case Op.ITE | Op.PICK | Op.NARROW:
@@ -154,7 +166,7 @@ class Translator:
             case Op.POPCOUNT if (codec := self._codec(first)) and codec.is_mask:
                 return call("Cardinality", self.value(first, codec))
             case Op.EXTRACT:
-                literal(1 << sum(expr.data) - 1)  # TLC must be able to hold it
+                require_32_bits(1 << sum(expr.data) - 1)
                 return call("Bits", self.number(first), *map(literal, expr.data))
             case Op.CONCAT:
                 return self._concatenation(expr.args, expr.data)
@@ -168,7 +180,6 @@ class Translator:
 
     def _concatenation(self, parts: Sequence[Expr], widths: Sequence[int]) -> Term:
         terms = self._system.terms
-        literal((1 << sum(widths)) - 1)  # TLC must be able to hold it
         digits = (terms.extract(part, 0, width) for part, width in zip(parts, widths, strict=True))
         shifted = (terms.mul(digit, terms.int(1 << sum(widths[:k]))) for k, digit in enumerate(digits))
         return self.number(reduce(terms.add, shifted))

@@ -30,9 +30,9 @@ from conclave.command.tla.syntax import (
 from conclave.command.tla.values import constant, packed
 from conclave.engines.liveness.graph.labels import choice_of, early_receipts, queues_with_unstable_head
 from conclave.language.data.counters import counters_in
-from conclave.language.data.types import FifoLeaf, Type
+from conclave.language.data.types import FifoLeaf, ScalarLeaf, Type
 from conclave.language.rules import Fairness
-from conclave.semantics.transitions.expr import Expr, Op, Sort, cell_of
+from conclave.semantics.transitions.expr import Expr, Op, cell_of
 from conclave.semantics.transitions.system import Instance, LabelBlock
 
 _MAX_MESSAGES = 256
@@ -95,11 +95,15 @@ class FairnessWriter:
         system = self._system
         terms = system.terms
         block = system.block_of(instance.label)
-        if block.queue in instance.updates and instance.updates[block.queue].op is Op.POP:
-            return cell_of(instance.updates[block.queue].args[0]) != block.queue
-        scalars = ((system.cells[cell], new) for cell, new in instance.updates.items() if new.kind is not Sort.FIFO)
-        olds = ((terms.cell(c.number, c.leaf.low, c.leaf.high, c.kind), new) for c, new in scalars)
-        return terms.and_(instance.guard, *(terms.eq(old, new) for old, new in olds)) is not terms.false
+        rest = instance.updates.get(block.queue) if block.queue is not None else None
+        if rest is not None and rest.op is Op.POP and cell_of(rest.args[0]) == block.queue:
+            return False
+        kept = [instance.guard]
+        for number, new in instance.updates.items():
+            cell = system.cells[number]
+            if isinstance(cell.leaf, ScalarLeaf):
+                kept.append(terms.eq(terms.cell(number, cell.leaf.low, cell.leaf.high, cell.kind), new))
+        return terms.and_(*kept) is not terms.false
 
     def _add(self, block: LabelBlock, action: Term, message: Expr | None, may_idle: bool) -> None:
         system = self._system

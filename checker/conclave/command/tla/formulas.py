@@ -16,12 +16,13 @@ from conclave.command.tla.syntax import (
     negation,
     prefixed,
 )
-from conclave.engines.liveness.graph.step_names import matches_step_name
+from conclave.engines.liveness.graph.step_names import parse_step_names
 from conclave.engines.liveness.horizon.formulas import may_have_bad_prefix
 from conclave.engines.liveness.resolve import resolve_atoms
 from conclave.language.formulas import formula as logic
-from conclave.language.formulas.formula import Formula, is_ctl, is_propositional
+from conclave.language.formulas.formula import Formula, is_ctl, is_propositional, steps_of
 from conclave.language.properties import NO_MODEL_ERROR, Property, Scope, TemporalProperty, is_checked_if_enabled
+from conclave.language.rules import RuleKind
 from conclave.semantics.traces.step_properties import Refinement
 from conclave.semantics.transitions.system import Predicate
 
@@ -31,6 +32,8 @@ class Claim(NamedTuple):
 
     invariants: tuple[str, ...]
     properties: tuple[str, ...] = ()
+    caveat: str = ""
+    """Why TLC may find a violation that is none."""
 
 
 class PropertyWriter:
@@ -41,6 +44,7 @@ class PropertyWriter:
         self._system = actions.system
         self._atoms: dict[logic.Atom, Term] = {}
         self._scopes: dict[Scope, Term] = {Scope.ALWAYS: TRUE}
+        self._caveat = ""
         remark = "The same as _x. Without it, TLC may take a condition on the state for a constant."
         self.definitions = [definition("Now(_x)", atom("_x = (vars = vars)"), remark)]
 
@@ -84,13 +88,14 @@ class PropertyWriter:
             raise Inexpressible("TLC would overlook a violation in a run that a bound cuts off")
 
         resolved = resolve_atoms(self._system.model, formula)
-        name = self._define(prop.name, self._formula(resolved, is_positive=True), prop.doc)
+        self._caveat = ""
+        body = self._formula(resolved, is_positive=True)
+        name = self._define(prop.name, body, "\n".join(filter(None, [self._caveat, prop.doc])))
         used = (part for part in resolved.walk() if isinstance(part, logic.Atom))
         terms = self._system.terms
-        fails = terms.or_(*(self._predicate(part).error for part in dict.fromkeys(used)))
-        if fails is terms.false:
-            return Claim((), (name,))
-        return Claim((self._define(f"{name} is defined", self._actions.condition(terms.not_(fails))),), (name,))
+        works = terms.not_(terms.or_(*(self._predicate(part).error for part in dict.fromkeys(used))))
+        guards = () if works is terms.true else (self._define(f"{name} is defined", self._actions.condition(works)),)
+        return Claim(guards, (name,), self._caveat)
 
     def _predicate(self, part: logic.Atom) -> Predicate:
         return self._system.compile_predicate(part.name, part.predicate, part.arguments)
@@ -101,8 +106,8 @@ class PropertyWriter:
                 return self._formula(logic.Atom(f"is {value}", _ALWAYS[value]), is_positive)
             case logic.Atom():
                 if formula not in self._atoms:
-                    value = call("Now", self._actions.condition(self._predicate(formula).value))
-                    self._atoms[formula] = atom(self._define(formula.name, value))
+                    body = call("Now", self._actions.condition(self._predicate(formula).value))
+                    self._atoms[formula] = atom(self._define(formula.name, body))
                 return self._atoms[formula]
             case logic.Eventually(logic.Always(logic.Not(logic.StepAtom(name)))):
                 return self._steps_stop(name, is_positive)
@@ -117,24 +122,28 @@ class PropertyWriter:
                 return self._formula(~left | right, is_positive)
             case logic.LeadsTo(left, right):
                 return self._formula(logic.Always(~left | logic.Eventually(right)), is_positive)
-            case logic.Always(operand) | logic.Eventually(operand):
+            case logic.Always(operand) | logic.Eventually(operand) if not steps_of(operand):
                 return prefixed(
                     "[]" if isinstance(formula, logic.Always) else "<>", self._formula(operand, is_positive)
                 )
-            case logic.StepAtom():
-                raise Inexpressible(f"TLC can only be asked whether {formula} stops, or happens infinitely often")
+            case logic.Always() | logic.Eventually() | logic.StepAtom():
+                raise Inexpressible("TLC can only be asked whether a step stops, or happens infinitely often")
         raise Inexpressible(f"TLA+ has no operator like {str(formula).partition('(')[0]}")
 
     def _steps_stop(self, text: str, is_positive: bool) -> Term:
         """Two steps with one effect are the same in TLA+. Such a step counts against the property."""
         system = self._system
         named: dict[bool, list[Term]] = {True: [], False: []}
+        patterns = parse_step_names(system.model, text)
         for instance, action in self._actions.steps:
-            rule = system.rules[instance.rule].name
-            block = system.block_of(instance.label)
-            if block.message is not None and f"{block.message[0]}=" in text.replace(" ", ""):
+            rule = system.rules[instance.rule]
+            own = [pattern for pattern in patterns if pattern.rule == rule.name]
+            if not {name for one in own for name, _ in one.required} <= {one.name for one in instance.arguments}:
                 raise Inexpressible(f"step({text}) names a message")
-            named[matches_step_name(system.model, text, rule, instance.arguments)].append(action)
+            is_named = any(pattern.matches(rule.name, instance.arguments) for pattern in own)
+            named[is_named].append(action)
+            if is_named and rule.kind is not RuleKind.FAULT and not rule.is_clocked_tie:
+                self._caveat = f"TLA+ cannot see a step of {text} that changes nothing, or does what another one does"
         if not is_positive:
             others = self._define("other_steps", disjunction(*named[False]), f"All steps but {text}")
             return atom(f"<>[][{others}]_vars")

@@ -31,6 +31,7 @@ _TRUST = (
     "own algorithm for fair loops, but you still have to trust that translation. The numbers of nodes and faults, and "
     "the sizes of the queues, are fixed."
 )
+_LINKS = "In a network, [a][b] is the link from a to b. The name of a delivery has the receiver first."
 _COUNTERS = "A counter without a bound is stored as its distance from the lowest one, so each step subtracts that."
 
 
@@ -46,6 +47,7 @@ class Configuration(NamedTuple):
     properties: tuple[str, ...]
     finds_violation: bool | None
     states: int | None = None
+    caveat: str = ""
 
 
 @dataclass(frozen=True)
@@ -67,10 +69,12 @@ def export(result: Run, selection: PropertySelection, scope: str) -> Export:
     actions = Actions(system, translator, names)
     writer = PropertyWriter(actions)
     left_out = dict(result.left_out)
+    fairness = []
+    unfair = ""
     try:
-        fairness, unfair = FairnessWriter(actions).definitions, ""
+        fairness = FairnessWriter(actions).definitions
     except Inexpressible as reason:
-        fairness, unfair = [], str(reason)
+        unfair = str(reason)
 
     pairs = zip(selection.states, system.predicates, strict=True)
     writers = {NO_MODEL_ERROR.name: writer.no_model_error}
@@ -92,7 +96,8 @@ def export(result: Run, selection: PropertySelection, scope: str) -> Export:
     parts = [*_operators_for("\n".join([*conversions, *body])), *conversions, declaration, *body]
 
     module = Names(_STANDARD).new(identifier(type(result.model).__name__))
-    remarks = [f"{result.title}: {scope}", _TRUST, *[_COUNTERS] * bool(result.model.counting)]
+    remarks = [f"{result.title}: {scope}", _TRUST]
+    remarks += [_LINKS] * bool(result.model.networks) + [_COUNTERS] * bool(result.model.counting)
     remarks += (f"Left out, {name}: {why}" for name, why in left_out.items())
     head = [
         f"{_SIGNATURE}\n---- MODULE {module} ----",
@@ -108,7 +113,7 @@ def _operators_for(text: str) -> list[str]:
     needed: list[str] = []
     for operator in reversed(re.findall(r"^(?:RECURSIVE.*\n)?\w+\(.*(?:\n .*)*", OPERATORS, re.MULTILINE)):
         name = operator.removeprefix("RECURSIVE ").partition("(")[0]
-        if any(f"{name}(" in other for other in (text, *needed)):
+        if any(f"{name}(" in other for other in (text, *needed)) or (name == "ClassOf" and "class |->" in text):
             needed.insert(0, operator)
     return ["\n".join(needed)] if needed else []
 
@@ -119,14 +124,16 @@ def _configurations(module: str, result: Run, claims: dict[str, Claim], witnesse
     for verdict in (one for one in result.verdicts if one.property in claims and one.outcome is not Outcome.UNKNOWN):
         if verdict.outcome is not Outcome.MODEL_ERROR or verdict.property == NO_MODEL_ERROR.name:
             expected[verdict.property] = (verdict.outcome is Outcome.HOLDS) == (verdict.property in witnesses)
-    if holding := tuple(name for name in claims if expected[name] is False):
+    if holding := tuple(name for name in claims if expected[name] is False and not claims[name].caveat):
         figures = result.figures
         states = figures.states if figures is not None and figures.complete else None
         yield Configuration(f"{module}.cfg", _text([claims[name] for name in holding]), holding, False, states)
     for name, claim in claims.items():
         if name not in holding:
             own = (*claim.properties, *claim.invariants)[0]
-            yield Configuration(f"{module}_{own}.cfg", _text([claim]), (name,), expected[name])
+            # A step that fails is disabled, which could make an undecided property hold.
+            checked = [claim] if expected[name] is not None else [claims[NO_MODEL_ERROR.name], claim]
+            yield Configuration(f"{module}_{own}.cfg", _text(checked), (name,), expected[name], caveat=claim.caveat)
 
 
 def _text(claims: Sequence[Claim]) -> str:

@@ -61,14 +61,19 @@ def fragment(*parts: str | Term) -> Term:
     return _term(parts, Level.FRAGMENT, Level.LOOSE, "", False)
 
 
+def require_32_bits(*numbers: int) -> None:
+    if max(map(abs, numbers)) >= 1 << 31:
+        problem = "a computed number, or a whole message or set as one number, may exceed the 32 bits of TLC"
+        raise Inexpressible(f"{problem}: narrow the ranges, or carry less in a message")
+
+
 def literal(value: bool | int | str) -> Term:
     if isinstance(value, bool):
         return atom(str(value).upper(), is_literal=True)
     if isinstance(value, str):  # TLC reads only ASCII, and few escapes
         plain = re.sub(r"[^ -~]|<(?=U\+)", lambda found: f"<U+{ord(found[0]):04X}>", value)
         return atom(json.dumps(plain), is_literal=True)
-    if abs(value) >= 1 << 31:
-        raise Inexpressible(f"a step or a type needs the number {value}, but those of TLC have 32 bits")
+    require_32_bits(value)
     return atom(f"({value})" if value < 0 else str(value), is_literal=True)
 
 
@@ -95,9 +100,14 @@ def selected(base: Term, *selector: str | Term) -> Term:
 def relation(a: Term, operator: str, b: Term) -> Term:
     if operator == "=" and a.is_literal and b.is_literal:
         return literal(a is b)
-    if operator == "=" and b in (TRUE, FALSE):
-        return a if b is TRUE else negation(a)
     return _term((a, f" {operator} ", b), Level.RELATION, Level.ARITHMETIC, "", False)
+
+
+def equivalence(a: Term, b: Term) -> Term:
+    """Compare two truth values."""
+    if not b.is_literal:
+        return relation(a, "=", b)
+    return a if b is TRUE else negation(a)
 
 
 def assignment(variable: Term, value: Term) -> Term:
@@ -149,7 +159,7 @@ def choice(condition: Term, then: Term, otherwise: Term) -> Term:
     if condition.is_literal or then is otherwise:
         return then if condition is TRUE else otherwise
     if {then, otherwise} == {TRUE, FALSE}:
-        return relation(condition, "=", then)
+        return equivalence(condition, then)
     return loose("IF ", condition, "\nTHEN ", then, "\nELSE ", otherwise)
 
 
@@ -183,7 +193,7 @@ class Names:
 def identifier(text: str) -> str:
     """Keywords and the steps of proofs are in capitals, and an identifier needs a letter."""
     plain = re.sub(r"[^\x00-\x7f]", lambda found: f"u{ord(found[0]):X}", text)
-    name = re.sub(r"\W+", "_", plain).rstrip("_")
+    name = plain if plain.isidentifier() else re.sub(r"\W+", "_", plain).rstrip("_")
     return name if re.match(r"(?![WS]F_)(\w*[a-z]|[A-Z]$)", name) else f"the_{name}"
 
 

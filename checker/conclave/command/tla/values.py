@@ -25,6 +25,7 @@ from conclave.command.tla.syntax import (
     literal,
     plus,
     relation,
+    require_32_bits,
     selected,
 )
 from conclave.language.data.data_types import ClassType, UnionType, WideSetType
@@ -179,7 +180,7 @@ def leaves(typ: Type, value: Term, is_packed: bool = False) -> Iterator[tuple[Te
         case FifoType():
             yield value, Codec(Code.QUEUE, typ.element_type)
         case UnionType():
-            yield (tag := selected(value, ".class")), Codec(Code.LEAF, typ.types[0])
+            yield (tag := call("ClassOf", value)), Codec(Code.LEAF, typ.types[0])
             for index, part in enumerate(typ.types[1:], 1):
                 field = constant(part, part.first)
                 for k, (variant, indices) in enumerate(zip(typ.variants, typ.field_indices, strict=True)):
@@ -240,7 +241,7 @@ class Conversions:
 
     def _operator(self, codec: Codec, suffix: str, body: Callable[[Codec, Term], Term]) -> str:
         if (codec, suffix) not in self._operators:
-            literal(codec.numbers[-1])  # TLC must be able to hold it
+            require_32_bits(codec.numbers[-1])
             term = body(codec, atom("_x"))
             word = str(codec.type).partition("[")[0] if len(str(codec.type)) < 30 else type(codec.type).__name__
             name = self._operators[codec, suffix] = self._names.new(f"{word}_{suffix}")
@@ -252,10 +253,10 @@ class Conversions:
         if codec.code is Code.SLOT:
             return choice(relation(value, "=", EMPTY), literal(0), plus(self.to_number(packed(typ), value), 1))
         if codec.code is Code.PACKED:
-            total, shift = literal(0), 0
-            for (part, inner), leaf in zip(leaves(typ, value, True), typ.scalar_leaves, strict=True):
-                digit = arithmetic(plus(self.to_number(inner, part), -leaf.low), "*", literal(1 << shift))
-                total, shift = arithmetic(total, "+", digit) if shift else digit, shift + leaf.bits
+            total = literal(0)
+            for (part, inner), (shift, _, low) in zip(leaves(typ, value, True), places(typ), strict=True):
+                digit = arithmetic(plus(self.to_number(inner, part), -low), "*", literal(1 << shift))
+                total = arithmetic(total, "+", digit) if shift else digit
             return total
         if isinstance(typ, OptionalType):
             inner = Codec(Code.LEAF, typ.element_type)
@@ -293,6 +294,7 @@ def places(typ: Type) -> Iterator[tuple[int, int, int]]:
 
 
 OPERATORS = r"""
+ClassOf(x) == x.class
 At(q, k, default) == IF k \in DOMAIN q THEN q[k] ELSE default
 Rest(q) == IF q = <<>> THEN q ELSE Tail(q)
 Take(q, k) == SubSeq(q, 1, IF k < Len(q) THEN k ELSE Len(q))
@@ -316,4 +318,7 @@ BitXor(a, b) == BitOr(a, b) - BitAnd(a, b)
 RECURSIVE Ones(_)
 Ones(a) == IF a <= 0 THEN 0 ELSE (a % 2) + Ones(a \div 2)
 """
-"""The operators that terms may call, each after those that it needs."""
+"""The operators that terms may call, each after those that it needs.
+
+TLC compares the fields of records in the order in which it has met their names, and ``class`` must come first.
+"""

@@ -1,4 +1,8 @@
-"""Derives the class of a rolling upgrade from its versions, or refuses to mix them."""
+"""Derives the class of a rolling upgrade from its versions, or refuses to mix them.
+
+``Merge`` first compares the versions in pairs, then copies the older ones, and stacks three classes: one with all
+versions as its bases, one with the methods that choose by a node's version, and ``Upgrades`` on top.
+"""
 
 import inspect
 from collections.abc import Iterator, Mapping, Sequence

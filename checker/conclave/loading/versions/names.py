@@ -12,39 +12,38 @@ from conclave.base.errors import UsageError
 from conclave.language.election import Election
 from conclave.language.faults.upgrades import RELEASES, releases_of
 from conclave.language.model import Model
-from conclave.loading.find_model import ARROW, find_model
 from conclave.loading.versions.git import git
 from conclave.loading.versions.merging import MERGE, Merge
-from conclave.loading.versions.old_tree import ModelVersion, OldTree, load_version
-from conclave.loading.versions.paths import split_revision
+from conclave.loading.versions.old_tree import Finder, ModelVersion, OldTree, load_version
+from conclave.loading.versions.paths import ARROW, names_revision, split_revision
 from conclave.loading.versions.version import Version
 
 
-def find_versions(name: str) -> type[Model]:
+def find_versions(name: str, find_model: Finder) -> type[Model]:
     """Return an upgrade, or the model of a revision.
 
     Raise ``UsageError`` if a version does not exist, and ``ModelMistake`` if they cannot run together.
     """
-    versions = [*map(find_version, name.split(ARROW))]
+    versions = [find_version(part, find_model) for part in name.split(ARROW)]
     return merged(*versions) if len(versions) > 1 else versions[0].model
 
 
-def find_version(name: str) -> ModelVersion:
+def find_version(name: str, find_model: Finder) -> ModelVersion:
     """Return a version, which stays loaded for the rest of the process."""
-    revision, path = split_revision(name)
-    if not revision or Path(f"{revision}:{path.partition(':')[0]}").exists():
+    if not names_revision(name):
         return ModelVersion("", find_model(name))
+    revision, path = split_revision(name)
     commit = git(Path(), "rev-parse", "--revs-only", "--end-of-options", revision)
-    return _of_revision(name, commit, os.path.abspath(path))
+    return _of_revision(name, find_model, commit, os.path.abspath(path))
 
 
 @cache
-def _of_revision(name: str, commit: str, path: str) -> ModelVersion:
-    """The other arguments tell apart what the name means at different times."""
+def _of_revision(name: str, find_model: Finder, commit: str, path: str) -> ModelVersion:
+    """The last two arguments tell apart what the name means at different times."""
     stack = ExitStack()
     owner = os.getpid()
     atexit.register(lambda: stack.close() if os.getpid() == owner else None)  # a fork leaves the files to its parent
-    return stack.enter_context(load_version(name))
+    return stack.enter_context(load_version(name, find_model))
 
 
 @cache

@@ -12,7 +12,7 @@ import inspect
 import os
 import re
 import sys
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import AbstractContextManager, chdir, closing, contextmanager, nullcontext, suppress
 from dataclasses import dataclass
 from importlib.machinery import ModuleSpec
@@ -27,7 +27,6 @@ from conclave.base.sent_files import PACKAGE
 from conclave.language.model import Model
 from conclave.language.parameter_text import instantiate, parameters_from_table, parse_parameters
 from conclave.loading.dependencies import is_checker_module
-from conclave.loading.find_model import find_model
 from conclave.loading.sibling_modules import NoBytecodeLoader, forget_folders_under, is_library
 from conclave.loading.versions.git import git
 from conclave.loading.versions.paths import split_revision
@@ -237,8 +236,12 @@ class ModelVersion:
             raise UsageError(f"{self.name}: {mistake}") from None
 
 
+type Finder = Callable[[str], type[Model]]
+"""``find_model``, which calls this package for the names of revisions."""
+
+
 @contextmanager
-def load_version(name: str) -> Iterator[ModelVersion]:
+def load_version(name: str, find_model: Finder) -> Iterator[ModelVersion]:
     """Load the version ``name`` for the duration of the block.
 
     Raise ``UsageError`` if it does not exist, and ``ModelMistake`` if its file cannot be loaded.

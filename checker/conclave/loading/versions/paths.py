@@ -4,13 +4,20 @@ import re
 from collections.abc import Callable
 from pathlib import Path
 
-from conclave.loading.find_model import ARROW
+ARROW = " -> "
+"""It joins the versions in the name of a rolling upgrade."""
 
 
 def split_revision(name: str) -> tuple[str, str]:
     """Return the revision in the name of a version, or "" if it has none, and the rest."""
     revision, _, path = name.partition(":")
     return (revision, path) if Path(revision).suffix != ".py" and path.partition(":")[0].endswith(".py") else ("", name)
+
+
+def names_revision(name: str) -> bool:
+    """A file that exists is meant, even if it has a colon in its path."""
+    revision, path = split_revision(name)
+    return bool(revision) and not Path(f"{revision}:{path.partition(':')[0]}").exists()
 
 
 def relocated(name: str, move: Callable[[str], str]) -> str:

@@ -42,7 +42,8 @@ def stored_classes(model: Model) -> set[type]:
 
 def changed_member(own: type, later: type) -> str | None:
     """Name a member, a method, a constant or a default of ``own`` that means something else in ``later``."""
-    old, new = _members(own), _members(later)
+    old = _members(own)
+    new = _members(later)
     operators = (name for name in new if name.startswith("__"))
     return next((name for name in (*old, *operators) if old.get(name) != new.get(name)), None)
 
@@ -65,7 +66,7 @@ def _members(cls: Any) -> dict[str, object]:
 def _is_behavior(name: str, member: object) -> bool:
     """Python adds many attributes to a class. They all end with an underscore, or begin with one in a tuple."""
     if isinstance(member, FunctionType):
-        return is_written_in(member.__code__.co_filename) and not name.startswith("__annotate")
+        return is_written_in(member.__code__.co_filename) and member.__name__ == name
     return not name.endswith("_") and name not in ("_fields", "_field_defaults", "_make")
 
 

@@ -2,6 +2,7 @@
 
 import ast
 from collections.abc import Collection, Iterator, Sequence
+from enum import EnumType
 
 from conclave.base.errors import ModelMistake, Position
 from conclave.language.rules import RuleKind
@@ -64,8 +65,13 @@ def require_named_members(version: Version, grown: Collection[type]) -> None:
         for node in (node for node in parents if isinstance(node, ast.Name | ast.Attribute)):
             name = ast.unparse(node)
             enum = value_of(module, name) or by_member.get(name.rpartition(".")[2])
-            is_read = isinstance(node.ctx, ast.Load) and isinstance(enum, type) and enum in grown
-            if is_read and not _is_harmless(node, parents, enum.__members__):
+            is_read = isinstance(node.ctx, ast.Load)
+            if (
+                is_read
+                and isinstance(enum, EnumType)
+                and enum in grown
+                and not _is_harmless(node, parents, enum.__members__)
+            ):
                 problem = f"the {version.release} version would see the members that {enum.__name__} gains later"
                 remedy = "name its members one by one here, or give the later enum a new name"
                 raise ModelMistake(problem, remedy, Position(module.file, node.lineno, node.col_offset + 1))

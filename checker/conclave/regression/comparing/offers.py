@@ -21,6 +21,7 @@ from conclave.deciding import budgets
 from conclave.language.classes.bytecode import is_user_class
 from conclave.language.model import Model
 from conclave.loading.dependencies import dependencies_of
+from conclave.loading.find_model import find_model
 from conclave.loading.versions.git import git
 from conclave.loading.versions.old_tree import ModelVersion, load_version
 from conclave.regression.comparing.changed_code import has_other_code
@@ -130,7 +131,7 @@ def _committed_version(config: Configuration, stack: ExitStack) -> ModelVersion 
     """Return the model as it was at the last commit of its suite, if Git has it."""
     with suppress(ConclaveError):
         if commit := git(Path(), "log", "-1", "--format=%H", "--", str(config.suite)).strip():
-            return stack.enter_context(load_version(f"{commit}:{config.model}"))
+            return stack.enter_context(load_version(f"{commit}:{config.model}", find_model))
     return None
 
 

@@ -58,8 +58,7 @@ from conclave.language.election import Election
 from conclave.language.faults.clocks import has_drift_steps
 from conclave.language.model import Model
 from conclave.loading.corrections import former_defaults
-from conclave.loading.find_model import ARROW
-from conclave.loading.versions.paths import relocated
+from conclave.loading.versions.paths import ARROW, relocated
 from conclave.regression.suites.engine_keys import ENGINE_KEYS, OPTIONS, parse_engine_keys, suggestion
 from conclave.regression.suites.toml_values import as_int, as_text, get_flag, get_names, get_table, read_toml
 from conclave.semantics.results.costs import COST_KINDS
