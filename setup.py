@@ -19,4 +19,8 @@ for name in ("models", "specs", "docs", "examples"):
         except OSError:  # the file system has no links
             shutil.copytree(TOP / name, link)
 
+changelog = TOP / "checker" / "conclave" / "CHANGELOG.md"
+if changelog.read_bytes() == b"../../CHANGELOG.md":
+    shutil.copyfile(TOP / "CHANGELOG.md", changelog)
+
 setup()

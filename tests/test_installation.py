@@ -46,7 +46,7 @@ def built(how: str, at: Path, has_links: bool = True) -> Path:
     """The wheel that pip would install, made from a copy of the sources, since setuptools leaves files beside them."""
     source = at / "source"
     source.mkdir()
-    for name in ("pyproject.toml", "setup.py", "README.md"):
+    for name in ("pyproject.toml", "setup.py", "README.md", "CHANGELOG.md"):
         shutil.copy(TOP / name, source)
     for name in ("checker", "models", "specs", "docs", "examples"):
         left_out = shutil.ignore_patterns("__pycache__", "*.egg-info", "node_modules")
@@ -123,6 +123,11 @@ def test_a_source_without_links_gives_a_whole_wheel(wheel_file: Path) -> None:
     assert {f"conclave/{path.relative_to(TOP)}" for path in files} - names == set()
 
 
+def test_the_wheel_has_the_changelog(wheel_file: Path) -> None:
+    with zipfile.ZipFile(wheel_file) as wheel:
+        assert wheel.read("conclave/CHANGELOG.md") == (TOP / "CHANGELOG.md").read_bytes()
+
+
 def test_the_examples_of_the_manual_work_from_a_wheel(wheel_file: Path, tmp_path: Path) -> None:
     with zipfile.ZipFile(wheel_file) as wheel:
         wheel.extractall(tmp_path / "installed")
@@ -161,6 +166,7 @@ def test_the_form_with_a_url_that_the_docs_give(tmp_path: Path) -> None:
     package = f"git+file://{TOP}"
     call(sys.executable, "-m", "pip", "install", *options, package, at=tmp_path)
     assert (tmp_path / "there" / "conclave" / "docs" / "tutorial.md").exists()
+    assert (tmp_path / "there" / "conclave" / "CHANGELOG.md").read_text().startswith("# Changelog")
     assert (tmp_path / "there" / "conclave" / "py.typed").exists()
     assert {path.name.partition("-")[0] for path in (tmp_path / "there").iterdir()} == {"conclave", "bin"}
     assert "pip install git+URL" in (TOP / "README.md").read_text()

@@ -18,6 +18,7 @@ _FORMS = """\
 conclave help PAGE       shows a page; read the guide in order, and look up the rest
 conclave help MODEL      describes a shipped model, such as bully
 conclave help WORD       explains a word or mark of the output, or a name
+conclave help changelog  shows what is new, and the steps to upgrade
 conclave COMMAND --help  lists the options"""
 
 
@@ -49,6 +50,8 @@ def run(args: argparse.Namespace) -> int:
         print(schema_text(), end="")
     elif topic.lower() == "protocol schema":
         print(files("conclave").joinpath("systems/executables/protocol.schema.json").read_text("utf-8"), end="")
+    elif topic.lower().removesuffix(".md") in ("changelog", "release notes"):
+        _print_markdown([files("conclave").joinpath("CHANGELOG.md").read_text("utf-8").rstrip()])
     elif topic.lower() == "json keys":
         _print_markdown([keys_text()])
     elif topic == "Seat":
