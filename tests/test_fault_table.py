@@ -128,19 +128,30 @@ def checked_row(model: str) -> list[str]:
     return [name, *marks, "; ".join(named_lines(phrases_by_subject(bounded), list(bounded)))]
 
 
+def merged(rows: list[list[str]]) -> list[list[str]]:
+    """Give the models with equal results one row."""
+    models: dict[tuple[str, ...], list[str]] = {}
+    for name, *cells in rows:
+        models.setdefault(tuple(cells), []).append(name)
+    return [[", ".join(names), *cells] for cells, names in models.items()]
+
+
 def table() -> str:
     head = ["model", *COLUMNS, "◐ holds"]
-    return "".join(f"| {' | '.join(row)} |\n" for row in [head, ["---"] * len(head), *map(checked_row, ROWS)]) + "\n"
+    rows = merged([*map(checked_row, ROWS)])
+    return "".join(f"| {' | '.join(row)} |\n" for row in [head, ["---"] * len(head), *rows]) + "\n"
 
 
 def written_rows() -> list[list[str]]:
+    """Return a row for each model, also if it shares a line with others."""
     lines = PAGE.read_text().partition(BEGIN)[2].partition(END)[0].strip().splitlines()
-    return [[text.strip() for text in line.split("|")[1:-1]] for line in lines[2:]]
+    rows = [[text.strip() for text in line.split("|")[1:-1]] for line in lines[2:]]
+    return [[name, *cells] for names, *cells in rows for name in names.split(", ")]
 
 
 def test_the_tables_are_what_the_suites_say() -> None:
     written = [[text.replace("◐", "✓") for text in row[:-1]] for row in written_rows()]
-    assert written == [*map(recorded_row, ROWS)], "write it anew: python -m tests.test_fault_table"
+    assert sorted(written) == sorted(map(recorded_row, ROWS)), "write it anew: python -m tests.test_fault_table"
 
 
 @pytest.mark.parametrize("model", [m if m == "promotion" else pytest.param(m, marks=pytest.mark.full) for m in ROWS])
