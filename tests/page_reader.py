@@ -41,7 +41,7 @@ class Reader:
     def __init__(self, capsys: pytest.CaptureFixture[str]) -> None:
         self._capsys = capsys
         self._names: dict[str, object] = {}
-        self._source = Path()
+        self._sources: list[Path] = []
         self._last_run = ""
 
     def follow(self, block: Block) -> None:
@@ -50,7 +50,7 @@ class Reader:
         if file:
             Path(file[1]).write_text(block.text)
             if block.language == "python":
-                self._source = Path(file[1])
+                self._sources.append(Path(file[1]))
         elif block.language == "diff":
             self._edit(block)
         elif block.language == "python":
@@ -80,9 +80,10 @@ class Reader:
         lines = block.text.splitlines(keepends=True)
         old = "".join(line[1:] for line in lines if not line.startswith("+"))
         new = "".join(line[1:] for line in lines if not line.startswith("-"))
-        text = self._source.read_text()
-        assert text.count(old) == 1, f"{self._source} must have these lines once:\n{old}"
-        self._source.write_text(edited(text, old, new))
+        source = next((file for file in reversed(self._sources) if old in file.read_text()), self._sources[-1])
+        text = source.read_text()
+        assert text.count(old) == 1, f"{source} must have these lines once:\n{old}"
+        source.write_text(edited(text, old, new))
 
     def _try_model(self, value: object) -> None:
         """A model that a page shows can be checked, and is right."""
@@ -128,7 +129,7 @@ class Reader:
         if line.startswith("conclave run"):
             self._last_run = line
         if line.startswith("conclave new"):
-            self._source = Path(f"{words[2]}.py")
+            self._sources.append(Path(f"{words[2]}.py"))
         return output
 
 

@@ -27,6 +27,7 @@ from conclave.semantics.results.verdict import Outcome
 
 Ask = Callable[[str], str]
 
+CHANGELOG = (Path(__file__).parents[3] / "CHANGELOG.md").read_text()
 NAMES = [*conclave.__all__, *Election.declared_parameters]
 TERMS = [*election_property_names(Election), *(outcome.value for outcome in Outcome)]
 
@@ -165,6 +166,56 @@ def test_the_section_of_a_definition(word: str, source: str, ask: Ask) -> None:
 )
 def test_a_word_of_the_output(word: str, meaning: str) -> None:
     assert meaning in find_topic(word).definitions[0].text
+
+
+@pytest.mark.parametrize(
+    ("word", "shown"),
+    [
+        ("deadlock", "only with `--property no_deadlock`"),
+        ("deadlocks", "only with `--property no_deadlock`"),
+        ("asynchronous", "any time"),
+        ("state space", "reachable states"),
+        ("state explosion", "millions"),
+        ("simulation", "`simulate`"),
+        ("deterministic simulation", "virtual machine"),
+        ("message complexity", "--count-messages"),
+        ("mutation testing", "conclave mutate"),
+        ("model-based testing", "`conformance`"),
+        ("ranking function", "@measure"),
+        ("percentile", "99.9"),
+        ("znode", "Coordination"),
+        ("delay spike", "**stall**"),
+        ("jupyter", "### In a notebook"),
+        ("notebook", "### In a notebook"),
+        ("TLC", "## Known from TLA+"),
+        ("TLA+", "## Known from TLA+"),
+        ("SPIN", "## Known from TLA+"),
+    ],
+)
+def test_a_word_of_the_field(word: str, shown: str, ask: Ask) -> None:
+    text = ask(word)
+    assert shown in text and "has no definition" not in text
+
+
+@pytest.mark.parametrize("topic", ["changelog", "CHANGELOG.md", "release notes"])
+def test_the_changelog(topic: str, ask: Ask) -> None:
+    assert ask(topic) == CHANGELOG
+
+
+def test_each_release_begins_with_its_date_and_its_news() -> None:
+    _, *releases = re.split(r"^## .*\n\n", CHANGELOG, flags=re.M)
+    for release in releases:
+        news = re.split(r"\n\n(?!- )", release)[0]
+        date, *lines = filter(None, news.splitlines())
+        assert re.search(r"\d{4}-\d\d-\d\d", date) and 1 <= len(lines) <= 10, date
+
+
+def test_the_page_for_agents_stands_alone(ask: Ask) -> None:
+    text = ask("agents")
+    assert text == pages()["agents"].text + "\n"
+    assert re.findall(r"\]\((?!#)", text) == [], "a copy of the page cannot link to the manual"
+    for topic in re.findall(r"`conclave help (.*?)`", text):
+        assert find_topic(topic).sections and not find_topic(topic).is_mention, topic
 
 
 @pytest.mark.parametrize("step", ["stand_together", "decide_early", "give_up_early"])

@@ -7,10 +7,10 @@ from importlib.resources import files
 
 GROUPS = {
     "Guide": "install start-draw start-timeouts start-ci start-go tutorial verdicts language time faults costs "
-    "programs suites upgrades evidence",
+    "programs suites",
     "Reference": "glossary verdict-reference unknown output reference language-reference bounds time-reference "
-    "services fault-reference models choose-timeouts failover quantities engines proofs suite-reference "
-    "program-reference stores actors executables protocol conformance logs limits compatibility",
+    "services fault-reference models choose-timeouts failover quantities engines proofs suite-reference upgrades "
+    "evidence program-reference stores actors executables protocol conformance logs agents limits compatibility",
     "Contributors": "internals",
 }
 """The pages in the order in which ``conclave help`` and the site's sidebar list them."""

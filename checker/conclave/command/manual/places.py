@@ -26,7 +26,18 @@ _REMEDIES = {
 }
 """Topics to which messages send the user for more than a definition."""
 
-PLACES = _ENGINES | _REMEDIES
+_OTHER_TOOLS = {
+    "ipython": "suites#in-a-notebook",
+    "jupyter": "suites#in-a-notebook",
+    "promela": "language-reference#known-from-tla-or-promela",
+    "spin": "language-reference#known-from-tla-or-promela",
+    "tla": "language-reference#known-from-tla-or-promela",
+    "tla+": "language-reference#known-from-tla-or-promela",
+    "tlc": "language-reference#known-from-tla-or-promela",
+}
+"""The names of other tools, with the section for those who know them."""
+
+PLACES = _ENGINES | _REMEDIES | _OTHER_TOOLS
 
 
 def places(topic: str) -> list[Section]:
