@@ -3,7 +3,7 @@
 The blocks of a page are taken in order, in an empty directory:
 
 * a block whose first line names a file (``# my_election.py``) is written to it;
-* a ``diff`` replaces its ``-`` lines by its ``+`` lines, in the last file of a block or of ``conclave new`` that has them;
+* a ``diff`` replaces its ``-`` lines by its ``+`` lines, in the last written model that has them;
 * other Python is executed, and ``pycon`` must print what is shown;
 * commands in ``bash`` must succeed: all is as expected, or holds;
 * those in ``console`` may find something, and must print what is shown (``...``: more lines, or more words);

@@ -21,6 +21,7 @@ from tests.editing import edited
 
 TUTORIAL = (Path(__file__).parents[2] / "docs" / "tutorial.md").read_text()
 PLAIN, TERMS = re.findall(r"```python\n(.*?)```", TUTORIAL, re.DOTALL)[:2]
+LOOP = edited(PLAIN, 'self.net.broadcast(i, "ask")', 'for j in self.Node:\n            self.net.send(i, j, "ask")')
 TOP = "# vote.py"
 
 
@@ -104,12 +105,12 @@ SLIPS = [
     Slip("= {i}", "= i", "no value of Set | {x}"),
     Slip("= True", "= true", "true is not defined | write True"),
     Slip('(i, "lead")', "(i, lead)", "lead is not defined | a text needs quotes"),
-    Slip('tell_all(i, "ask")', 'tell_all(self, i, "ask")', "4 arguments | leave self out"),
-    Slip("in self.Node", "in self.n", "a loop over 2 | write range(...)"),
+    Slip('tell_all(i, "ask")', 'tell_all(self, i, "ask")', "4 arguments | leave self out", model=TERMS),
+    Slip("in self.Node", "in self.n", "a loop over 2 | write range(...)", model=LOOP),
     Slip("self.net.send", "self.send", "has no send |", "self.net.send"),
     Slip(SEND, 'self.net.send("grant", i, sender)', "'grant' is no value | send(source, target, message)"),
     Slip(SEND, 'self.net.send(sender, "grant")', "3 arguments | send(source, target, message)"),
-    Slip("self.net.send(i, j,", "self.net.multicast(i,", "no operation multicast | broadcast"),
+    Slip("self.net.broadcast(i,", "self.net.multicast(i,", "no operation multicast | broadcast"),
     Slip(GRANT, '{"kind": "grant", "term": 1}', "a dict | Message(kind=..., term=...)", model=TERMS),
     Slip(GRANT, 'Message("grant", message.term)', "without names | kind=..., term=...", model=TERMS),
     Slip('message.kind == "grant"', 'message == "grant"', "compared with | .kind", model=TERMS),

@@ -33,7 +33,8 @@ TOPICS = {
     "next_ implies step atom Formula",
     "Branching-time formulas (CTL)": "recoverable AG AF AX AU EG EF EX EU",
     "Hints for proofs": "lemma measure ever counted",
-    "Checks from Python": "check check_faults check_upgrade find_settings measure_failover assert_holds conformance explore replay",
+    "Checks from Python": "check check_faults check_upgrade find_settings measure_failover assert_holds conformance "
+    "explore replay",
 }
 """The names in ``conclave``."""
 
