@@ -20,7 +20,7 @@ LAYERS = {
     "checking": "",
     "explaining": "",
     "systems": "actors programs executables logs conformance",
-    "regression": "suites faults comparing upgrading.py",
+    "regression": "suites faults comparing",
     "command": "reports manual tla",
 }
 """From the lowest up, each with those of its packages that have an order, too."""

@@ -6,13 +6,32 @@
 from __future__ import annotations
 
 import argparse
+from collections.abc import Mapping
 from pathlib import Path
 
 from conclave.command import public_names
 from conclave.command.main import build_parser
-from conclave.command.manual.names import TOPICS, index_text
+from conclave.command.manual.names import TOPICS, docstring_of, usage_of
 
 PAGE = Path(__file__).parent.parent / "docs" / "reference.md"
+
+
+def index_text(commands: Mapping[str, str]) -> str:
+    """Return ``docs/reference.md``. ``commands`` has the summary of each command."""
+    lines = [
+        "# All commands and names",
+        "",
+        "`conclave COMMAND --help` lists the options of a command, and `conclave run --help-all` the rarer ones. "
+        "You import the names below from `conclave`. "
+        "[The guide](language.md) introduces most, and `conclave help NAME` shows the arguments and an example.",
+        "",
+        "## Commands\n",
+        *(f"- `conclave {name}`: {summary}" for name, summary in commands.items()),
+    ]
+    for topic, names in TOPICS.items():
+        lines.append(f"\n## {topic}\n")
+        lines += [f"- `{usage_of(name)}`: {docstring_of(name).paragraphs[0]}" for name in names.split()]
+    return "\n".join([*lines, ""])
 
 
 def page() -> str:

@@ -21,8 +21,8 @@ jobs:
       matrix:
         python: ["3.14", "3.15"]
     steps:
-      - uses: actions/checkout@v6
-      - uses: actions/setup-python@v6
+      - uses: actions/checkout@v7
+      - uses: actions/setup-python@v7
         with:
           python-version: ${{ matrix.python }}
       - run: .ci/quick ${{ matrix.python }}
@@ -33,10 +33,10 @@ jobs:
     env:
       FULL: ${{ github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' || github.ref_type == 'tag' }}
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0 # .ci/run clones the checkout
-      - uses: actions/setup-python@v6
+      - uses: actions/setup-python@v7
         with:
           # The last version becomes python3.
           python-version: |
@@ -44,7 +44,7 @@ jobs:
             3.14
       - name: Install the programs that tests compare with
         run: sudo apt-get update && sudo apt-get install -y etcd-server redis-server spin
-      - uses: actions/setup-node@v6
+      - uses: actions/setup-node@v7
         with:
           node-version: "26"
       - uses: actions/setup-go@v6

@@ -24,8 +24,8 @@ if TYPE_CHECKING:
     from conclave.command.reports.standalone.standalone_page import StandalonePage
     from conclave.explaining.failover.result import FailoverTimes
     from conclave.language.model import Model
+    from conclave.regression.comparing.upgrading import UpgradeResult
     from conclave.regression.faults.rows import FaultTable
-    from conclave.regression.upgrading import UpgradeResult
     from conclave.semantics.results.verdict import Run
     from conclave.semantics.traces.trace import Trace
     from conclave.systems.actors.actor import Actor, Actors
@@ -426,7 +426,7 @@ def check_upgrade(
     from conclave.loading.find_model import find_model
     from conclave.loading.versions.names import find_version
     from conclave.loading.versions.old_tree import ModelVersion
-    from conclave.regression.upgrading import Release, UpgradeCheck
+    from conclave.regression.comparing.upgrading import Release, UpgradeCheck
 
     def release(version: type[Model] | str | PathLike[str], own: Mapping[str, Any] | None) -> Release:
         name, model = _resolve_model(version)

@@ -10,7 +10,7 @@ from conclave.command.show_scope import scope_text
 from conclave.command.show_verdicts import shown_verdicts
 from conclave.command.terminal import colorize, labeled, wrap_text
 from conclave.command.verdict_meanings import meaning_of_proof, meaning_of_violation
-from conclave.regression.upgrading import UpgradeResult, UpgradeRow
+from conclave.regression.comparing.upgrading import UpgradeResult, UpgradeRow
 from conclave.semantics.results.cutoffs import describe_cutoffs
 from conclave.semantics.results.outage import WITHOUT_TIES
 from conclave.semantics.results.scope_text import describe_faults

@@ -1,7 +1,7 @@
 """``conclave upgrade OLD NEW [name=value ...]``: check the cluster that runs both versions during a rolling upgrade.
 
-``regression/upgrading.py`` has the rows, and ``show_upgrade.py`` their words. A violation is shown, saved and drawn as
-that of ``conclave run``.
+``regression/comparing/upgrading.py`` has the rows, and ``show_upgrade.py`` their words.
+A violation is shown, saved and drawn as that of ``conclave run``.
 """
 
 import argparse
@@ -18,7 +18,7 @@ from conclave.command.write_reports import add_outputs
 
 if TYPE_CHECKING:
     from conclave.language.model import Model
-    from conclave.regression.upgrading import Release, UpgradeResult
+    from conclave.regression.comparing.upgrading import Release, UpgradeResult
     from conclave.semantics.results.verdict import Run
 
 
@@ -55,7 +55,7 @@ def run(args: argparse.Namespace) -> int:
     from conclave.command.progress import load_kernels
     from conclave.command.show_upgrade import rollouts_text, row_text, upgrade_as_dict
     from conclave.command.write_reports import check_targets
-    from conclave.regression.upgrading import UpgradeCheck
+    from conclave.regression.comparing.upgrading import UpgradeCheck
 
     check_targets(args)
     settings = [word for word in args.words if re.match(r"\w+=", word) and ".py" not in word]
@@ -85,7 +85,7 @@ def _assignments(words: Sequence[str]) -> dict[str, str]:
 def _releases(names: list[str], old: Sequence[str], new: Sequence[str]) -> list[Release]:
     from conclave.loading.find_model import find_model
     from conclave.loading.versions.names import find_version
-    from conclave.regression.upgrading import Release
+    from conclave.regression.comparing.upgrading import Release
 
     if len(names) == 1 and (old or new):
         names = names * 2

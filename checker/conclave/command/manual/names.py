@@ -1,7 +1,7 @@
 """The entries of the public names, made from their docstrings, as Markdown.
 
-``name_text`` is one entry for ``conclave help``, ``reference_text`` the page of all for the site, and ``index_text``
-is ``docs/reference.md``, with a line for each. An entry links to the section of a guide that defines its name.
+``name_text`` is one entry for ``conclave help``, and ``reference_text`` the page of all for the site.
+An entry links to the section of a guide that defines its name.
 """
 
 import argparse
@@ -176,24 +176,6 @@ def reference_text(commands: Mapping[str, argparse.ArgumentParser] | None = None
         for name, command in commands.items():
             paragraphs += [f"### `conclave {name}`", *_command_entry(command)]
     return "\n\n".join(paragraphs) + "\n"
-
-
-def index_text(commands: Mapping[str, str]) -> str:
-    """Return ``docs/reference.md``. ``commands`` has the summary of each command."""
-    lines = [
-        "# All commands and names",
-        "",
-        "`conclave COMMAND --help` lists the options of a command, and `conclave run --help-all` the rarer ones. "
-        "You import the names below from `conclave`. "
-        "[The guide](language.md) introduces most, and `conclave help NAME` shows the arguments and an example.",
-        "",
-        "## Commands\n",
-        *(f"- `conclave {name}`: {summary}" for name, summary in commands.items()),
-    ]
-    for topic, names in TOPICS.items():
-        lines.append(f"\n## {topic}\n")
-        lines += [f"- `{usage_of(name)}`: {docstring_of(name).paragraphs[0]}" for name in names.split()]
-    return "\n".join([*lines, ""])
 
 
 def _entry(name: str, has_links: bool) -> list[str]:

@@ -1,4 +1,8 @@
-"""Terms of TLA+, their layout, and names."""
+"""Terms of TLA+, their layout, and names.
+
+A ``Term`` is text with operands. Its constructors fold constants, and know where parentheses are needed.
+``with_sharing`` names the parts that TLC would compute twice, and ``definition`` breaks the result into lines.
+"""
 
 import json
 import re
