@@ -4,8 +4,9 @@ Source: the package ``tools/leaderelection`` of Kubernetes' library client-go, a
 
 A record at the API server names the leader, which renews it every ``retry_period``. If renewal fails, the leader
 retries for ``renew_deadline`` and then steps down. Nodes do not trust the timestamps in the record: each notes on its
-own clock when the record changes, and takes over after ``lease_duration`` without a change. The defaults are 2, 10 and
-15 seconds; here a tick stands for about 4. To check your own times, use ``client-go``.
+own clock when the record changes, and takes over after ``lease_duration`` without a change. Here all three are
+in ticks, and a tick is one or more whole seconds, as you choose. To check your own times, or the library's defaults of
+2, 10 and 15 seconds, use ``client-go``.
 
 Properties, and the assumptions they need:
 
@@ -54,7 +55,7 @@ class Kubernetes(Election, survives="crashes=1 party_cuts=1"):
             "client-go has both delays",
         ): "",
         (
-            "times are whole seconds",
+            "a tick is one or more whole seconds",
             "the lease is whole seconds, and renewals are a second or more apart; for other times, run client-go",
         ): "",
         (

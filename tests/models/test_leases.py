@@ -127,7 +127,7 @@ def test_the_borders_of_tikv():
         ("client-go", "take at most response=0"),
         ("read-lease", "no leader transfer"),
         ("row-lease", "store exact times"),
-        ("kubernetes", "times are whole seconds"),
+        ("kubernetes", "a tick is one or more whole seconds"),
     ],
 )
 def test_a_proof_names_what_the_model_leaves_out(model, words, capsys):
