@@ -1,9 +1,12 @@
-"""Proposes the nearest value of a parameter, or else of a timeout, that wins the contest of a counterexample."""
+"""Proposes a value of a parameter, or else of a timeout, that just wins the contest of a counterexample.
 
-from collections.abc import Iterator
+The trial shows that this value holds. It does not show that no nearer one does, so the advice does not say so.
+"""
+
+from collections.abc import Callable, Iterator
 from contextlib import suppress
 from fractions import Fraction
-from math import ceil, log10
+from math import ceil, floor, log10
 
 from conclave.base.errors import ConclaveError
 from conclave.base.exact import Time, as_fraction, exact, exact_text, is_rounded
@@ -18,6 +21,7 @@ from conclave.language.model import Model
 from conclave.language.timeouts.parameters import LONGEST_STALL, RESOLUTION, START_WITHIN, TIME_PARAMETERS, start_window
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timers import has_instants
+from conclave.language.units import SECONDS, time_unit_of
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.outage import TIME_LIMIT
 from conclave.semantics.results.verdict import Run, Verdict
@@ -40,15 +44,27 @@ def change_setting(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Sugg
     sums = "" if has_suspend(trace) else contest.sentence
     if sums and len(result.with_traces) > 1:
         sums = f"in the run that violates {verdict.property}, {sums}"
-    found = dict(_longer_leases(trace.model, contest)) or dict(_settings(trace.model, contest))
+    leases = dict(_longer_leases(trace.model, contest))
+    found = leases or dict(_settings(trace.model, contest))
     if not found:
         yield from (Suggestion(change, label, sums) for change, label in _longer_timeouts(trace.model, contest))
         return
     # A little more patience costs the least, but much more would slow down every failover.
     factors = {name: value / trace.model.parameters[name] for name, value in found.items()}
     name = max(found, key=lambda name: (1 < factors[name] <= 2, factors[name] < 1))
-    label = f"{name}={exact_text(found[name])}"
-    yield Suggestion(Change(((name, found[name]),)), label, sums)
+    whole = _in_whole_seconds(trace.model, found[name], ceil)
+    fallback = _setting(name, whole, sums) if leases and whole != found[name] else None  # the model may round it down
+    yield _setting(name, found[name], sums, fallback)
+
+
+def _setting(name: str, value: Time, sums: str, fallback: Suggestion | None = None) -> Suggestion:
+    return Suggestion(Change(((name, value),)), f"{name}={exact_text(value)}", sums, fallback)
+
+
+def _in_whole_seconds(model: Model, time: Time, rounding: Callable[[Fraction], int]) -> Time:
+    """Round a time, as stores do with a lease. It stays as it is if the model has no unit."""
+    unit = time_unit_of(type(model))
+    return time if unit is None else exact(rounding(as_fraction(time) * SECONDS[unit]) / SECONDS[unit])
 
 
 def _longer_timeouts(model: Model, contest: Contest) -> Iterator[tuple[Change, str]]:
@@ -93,8 +109,11 @@ def _longer_leases(model: Model, contest: Contest) -> Iterator[tuple[str, Time]]
     # A step may lose a tie. A deadline in a variable has passed before any step of its instant.
     last = contest.late[-1]
     margin = 0 if last.timer is None and last.name in model.declared_variables else _unit(model)
-    for name, value in _adjustable(model):
-        if value in lengths - timers:
+    values = dict(_adjustable(model))
+    if (lengths - timers).isdisjoint(values.values()):
+        values = {name: _in_whole_seconds(model, value, floor) for name, value in values.items()}
+    for name, value in values.items():
+        if value and value in lengths - timers:
             yield name, exact(value + overlap + margin)
 
 

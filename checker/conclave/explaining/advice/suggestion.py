@@ -12,8 +12,10 @@ class Suggestion:
     change: the model as the author would edit it.
     label: names the change in its result: "with *ttl=31*, uniqueness holds".
     sums: the contest from which the change is computed, if any.
+    fallback: tried if no property holds with this change.
     """
 
     change: Change
     label: str
     sums: str = ""
+    fallback: Suggestion | None = None

@@ -6,7 +6,7 @@ one holds vacuously: such a change passes the check by leaving it nothing to tes
 
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from conclave.base.deadline import Deadline, GaveUp, interruptible
 from conclave.base.errors import ModelMistake, UsageError
@@ -47,6 +47,8 @@ class AdviceTrial:
         results = []
         with extra("a trial of advice"), suppress(UsageError, ModelMistake, GaveUp, MemoryError):
             results = self._tried()
+        if not results and self.suggestion.fallback is not None:
+            results = [*replace(self, suggestion=self.suggestion.fallback).run()]
         yield from results
 
     def _tried(self) -> list[TrialResult]:
