@@ -14,6 +14,7 @@ from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, replace
 from functools import cached_property
 from itertools import combinations, groupby, permutations
+from math import inf
 
 from conclave.command.reports.value_columns import value_columns
 from conclave.explaining.time_axis import TimeAxis
@@ -22,7 +23,9 @@ from conclave.language.data.types import Plain
 from conclave.language.model import Model, RuleAction, State
 from conclave.language.partitions import Partitions
 from conclave.language.rules import RuleKind
+from conclave.language.timeouts.expansion import slow_link
 from conclave.language.timeouts.suspend_parameters import suspends_of
+from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.interpreter.parties import is_party_of, is_same_party, node_type, parties
 from conclave.semantics.traces.absolute_counters import with_absolute_counters
 from conclave.semantics.traces.trace import Trace, TraceStep
@@ -88,6 +91,19 @@ class MessageFlow:
     @cached_property
     def arrows_by_end(self) -> dict[int | None, list[Arrow]]:
         return _grouped(self.arrows, lambda arrow: arrow.end)
+
+    @cached_property
+    def delayed(self) -> dict[int, Arrow]:
+        """By the step of each stall, the oldest message on its link, if that is still in transit when the run ends."""
+        delayed = {}
+        for step in (step for step in self.trace if step.rule.function is slow_link):
+            link = (timing_of(self.trace.model).stalled_by(step.rule), *(one.value for one in step.step.arguments))
+            waiting = (one for one in self.arrows if one.sent < step.number and (one.end or inf) > step.number)
+            on_link = (one for one in waiting if (one.message.network, one.message.source, one.message.target) == link)
+            oldest = min(on_link, key=lambda one: one.sent, default=None)
+            if oldest is not None and oldest.outcome is MessageOutcome.UNDERWAY:
+                delayed[step.number] = oldest
+        return delayed
 
     @cached_property
     def _leading_by_lane(self) -> dict[int, list[LaneSpan]]:

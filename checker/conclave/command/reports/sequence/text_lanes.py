@@ -2,6 +2,7 @@
 
 Arrows cannot slant, so a message is drawn on the line where it arrives. It is prefixed with the number of the sending
 step, unless that is the previous step. A step takes further lines only for what has no room in its own.
+A message that a stall keeps from arriving is drawn below that stall, and stops short of its target.
 """
 
 import textwrap
@@ -34,6 +35,8 @@ def message_label(trace: Trace, arrow: Arrow) -> str:
     text = "" if arrow.message.content is None and content == _NO_CONTENT else content
     if arrow.end not in (arrow.sent, arrow.sent + 1):
         text = f"({arrow.sent}) {text}"
+    if arrow.outcome is MessageOutcome.UNDERWAY:
+        return f"({arrow.sent}) {content} is delayed"
     return f"{text.rstrip() or content} is lost" if arrow.outcome is MessageOutcome.LOST else text.rstrip()
 
 
@@ -142,6 +145,8 @@ class TextLanes:
             yield self._overflow_line(arrow, text, number)
         for broadcast in lost:
             yield from self._lost_lines(broadcast, number)
+        if delayed := self.flow.delayed.get(step.number):
+            yield from self._lost_lines([delayed], number)
         if instants:
             for part in _wrap_cells(instants, self.width - self.gutter):
                 line = self.blank_line(number)
@@ -304,7 +309,7 @@ class TextLanes:
 
         if source == target:
             end = box[1] if box else self._x(target) + 2
-            icon = "✗" if is_lost else "↺"
+            icon = "✗" if is_lost and arrow.end is not None else "↺"
             fits = cell_len(text) + 3 < self.lane_width // 2
             self.put(line, end, f"{icon} {text}" if fits else icon)
             return "" if fits else text
@@ -324,7 +329,9 @@ class TextLanes:
 
         self._put_shaft(line, range(low, high + 1), is_lost)
         line[self._x(source)] = "├" if rightward else "┤"
-        if is_lost:
+        if arrow.outcome is MessageOutcome.UNDERWAY:
+            line[tip] = "▷" if rightward else "◁"
+        elif is_lost:
             line[tip] = "✗"
         elif rightward:
             line[tip] = "▶"
