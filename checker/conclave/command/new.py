@@ -10,10 +10,10 @@ from pathlib import Path
 from conclave.base.errors import UsageError
 from conclave.base.replace_file import create_files
 from conclave.command.common import EXIT_OK, Subcommands
+from conclave.command.new_copy import SHORT_FORMS, copy_of
 
 _TEMPLATES = Path(__file__).parent / "new_election"
 _EXAMPLES = Path(__file__).parent.parent / "examples"
-_SHORT_FORMS = Path(__file__).parent.parent / "models" / "plain"
 BUILT = {"__pycache__", "node_modules", "adapter"}
 """The names of what running the examples leaves in a checkout."""
 
@@ -42,7 +42,7 @@ def add_to(commands: Subcommands) -> None:
     command.add_argument(
         "--from",
         dest="algorithm",
-        choices=sorted(file.stem.replace("_", "-") for file in _SHORT_FORMS.glob("[a-z]*.py")),
+        choices=sorted(file.stem.replace("_", "-") for file in SHORT_FORMS.glob("[a-z]*.py")),
         help="only write NAME.py, as a copy of the short form of this textbook algorithm",
     )
     command.set_defaults(action=run)
@@ -89,7 +89,7 @@ def _copy_short_form(algorithm: str, module: str) -> None:
     if file.exists():
         raise UsageError(f"{file} is there already: choose another name, or remove it")
     _require_unused_module(module)
-    _create_all({file: (_SHORT_FORMS / f"{algorithm.replace('-', '_')}.py").read_bytes()})
+    _create_all({file: copy_of(algorithm).encode()})
     print(f"{file}  the short form of {algorithm}\n\nTry:\n  conclave run {file} n=3")
 
 
