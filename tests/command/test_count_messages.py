@@ -140,7 +140,7 @@ def test_a_row_that_is_too_large_costs_no_other(capsys: Capture) -> None:
 
 def test_the_picture_counts_the_whole_election(capsys: Capture, tmp_path: Path) -> None:
     output(f"ring n=8 beginning=failed_leader initiators=2,5 --picture {tmp_path / 'ring.svg'}", capsys)
-    assert "the most messages (28)" in (tmp_path / "ring.svg").read_text()
+    assert "the textbook run, with 28 messages" in (tmp_path / "ring.svg").read_text()
 
 
 def test_an_election_without_followers_is_counted(tmp_path: Path, capsys: Capture) -> None:

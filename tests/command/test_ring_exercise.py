@@ -57,7 +57,7 @@ def test_the_run_is_the_one_on_paper() -> None:
 
 def test_steps_keep_their_stored_labels() -> None:
     trace, _ = example(ChangRoberts(identities=(2, 1), announcement=True))
-    assert trace.names[-1] == "on_identity(i=1, sender=0, candidate=-2)"
+    assert "on_identity(i=1, sender=0, candidate=-2)" in trace.names
 
 
 @pytest.mark.parametrize("election", [ChangRoberts, Franklin, HirschbergSinclair, Peterson, Echo, Ring])

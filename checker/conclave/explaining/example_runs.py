@@ -1,10 +1,11 @@
 """Finds a run to draw if no verdict has one. Start with ``find_example``.
 
-A check may have such a run already: that with the most messages, or that of the worst failover. Otherwise the
-interpreter takes the model from goal to goal: a leader whom all know, its crash if nodes may crash, and the next
-leader. No other fault happens. If there are identities or initiators, all nodes that can start an election do so
-first, since the largest alone would show no contest. For the same reason, if a node could lead without having received
-any message, another node starts. The way to each goal is a shortest one, unless that search needs too much work.
+A check may have such a run already: the one whose messages it has counted, or that of the worst failover. An exercise
+without crashes gets the textbook's run, even if no count was asked for. Otherwise the interpreter takes the model from
+goal to goal: a leader whom all know, its crash if nodes may crash, and the next leader. No other fault happens. If
+there are identities or initiators, all nodes that can start an election do so first, since the largest alone would show
+no contest. For the same reason, if a node could lead without having received any message, another node starts. The way
+to each goal is a shortest one, unless that search needs too much work.
 """
 
 from collections.abc import Callable, Iterator, Sequence
@@ -15,7 +16,9 @@ from random import Random
 
 from conclave.base.deadline import Deadline, GaveUp, check_deadlines, time_limit, under_deadline
 from conclave.base.errors import ModelFault
+from conclave.base.numerals import plural
 from conclave.base.work import Allowance, spending
+from conclave.checking.quantitative.textbook_count import with_textbook_count
 from conclave.checking.sizing import fit_sizes
 from conclave.deciding import budgets
 from conclave.explaining.discarded_identities import discarded_identity
@@ -24,6 +27,7 @@ from conclave.explaining.why.continuation import earliest_schedule
 from conclave.explaining.why.rerun import RunExtension, RunPoint
 from conclave.language.election import Election, has_leaders, identities_of
 from conclave.language.model import Model, State
+from conclave.language.parameter_text import shown_parameters
 from conclave.language.rules import RuleKind
 from conclave.language.steps import Step
 from conclave.language.units import time_unit_of
@@ -46,6 +50,8 @@ _FIRST_STEPS = 20
 _RANDOM_STEPS = 400
 _MAX_DELIVERIES = 60
 """More would not fit into a picture."""
+_EXERCISE = ("beginning", "identities", "initiators")
+"""The parameters with which a user sets an exercise."""
 
 Goal = Callable[[State], bool]
 
@@ -55,7 +61,7 @@ def find_example(model: Model, result: Run | None = None, deadline: Deadline | N
 
     result: a check of the model, if there is one.
     """
-    if result is not None and (counted := _most_messages(result)):
+    if result is not None and (counted := _textbook_run(result) or _most_messages(result)):
         return counted
 
     found = None
@@ -67,8 +73,33 @@ def find_example(model: Model, result: Run | None = None, deadline: Deadline | N
             with Replayer.of(model).speculation():
                 # The quick run remains if the time ends during the search for a shortest one.
                 found = _Walk(model, seeks_shortest=False).example()
-                found = _Walk(model, seeks_shortest=True).example()
+                found = _exercise(model) or _Walk(model, seeks_shortest=True).example()
     return found
+
+
+def _textbook_run(result: Run) -> Example | None:
+    count = result.textbook
+    if count is None or not count.most.trace or not count.most.value:
+        return None
+    if count.fewest.value == count.most.value:
+        return _example(count.most.trace, f"the textbook run, with {plural(count.most.value, 'message')}")
+    return _example(count.most.trace, f"the textbook run with the most messages ({count.most})")
+
+
+def _exercise(model: Model) -> Example | None:
+    """Return the textbook's run, if the user has set an exercise without crashes, and that run elects one leader."""
+    given = shown_parameters(model)
+    if not has_leaders(model) or "crashes" in given or given.keys().isdisjoint(_EXERCISE):
+        return None
+    count = with_textbook_count(Run(model, "", given, ())).textbook
+    if count is None or not (trace := count.most.trace):
+        return None
+    leaders = Interpreter(trace.model).evaluate(_live_leaders, trace.states[-1])
+    return _election(trace, leaders[0]) if len(leaders) == 1 else None
+
+
+def _election(trace: Trace, winner: int) -> Example:
+    return _example(trace, f"{node_name(trace.model, winner, trace.initial)} is elected{_discards(trace)}")
 
 
 def _most_messages(result: Run) -> Example | None:
@@ -144,8 +175,7 @@ class _Walk:
                     new = node_name(self._model, second, start.initial)
                     return _example(failover, f"leader {old} crashes, and {new} replaces it")
                 if len(election):
-                    winner = node_name(self._model, first, start.initial)
-                    return _example(election, f"{winner} is elected{_discards(election)}")
+                    return _election(election, first)
                 break
 
         return self._beginning(starts[0])
