@@ -5,11 +5,12 @@ Start with ``main.py``, which dispatches to one module per subcommand. Each has 
 ``dataclass_cache.py`` shortens it further.
 
 * ``show.py`` and the modules named after it format results for the terminal, and ``as_json.py`` for ``--json``.
+  ``show_head.py`` passes the same words on to the head of a report.
 * ``verdict_meanings.py`` has the words of a verdict's line, and ``next_step.py`` the command that ends a result.
 * ``reports/`` has all other views of a result: diagrams, pages, and files for other tools.
 * ``manual/`` finds what ``conclave help`` shows.
 * ``watch.py`` repeats a command when a file is saved, and ``forked_command.py`` starts each repetition.
 * ``api.py`` is the Python interface, and ``public_names.py`` lists what ``import conclave`` offers.
 * ``new_election/`` has the files that ``conclave new`` writes, and ``new_executable.py`` writes those in other
-  languages.
+  languages. ``new_copy.py`` has the text for ``--from``.
 """

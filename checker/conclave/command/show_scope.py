@@ -41,14 +41,31 @@ class _MethodPhrase(Text):
 
 def scope_text(result: Run, shown: Sequence[Verdict], verbose: bool = False) -> str:
     """Format the blocks "covered" for the shown proofs, "searched" for what is unknown, and "assumed"."""
-    proofs = [v for v in shown if v.outcome is not Outcome.UNKNOWN and v.trace is None]
+    proofs = _proofs_among(shown)
+    assumed = _explained_assumptions(result, proofs) if verbose else assumed_block(_brief_assumptions(result, proofs))
+    return join_lines([*(labeled(label, *lines) for label, lines in _searches(result, shown, verbose)), assumed])
+
+
+def brief_scope(result: Run, shown: Sequence[Verdict]) -> list[tuple[str, str]]:
+    """Return the label and the text of each block of ``scope_text``, for a page."""
+    blocks = [(label, " ".join(lines)) for label, lines in _searches(result, shown, verbose=False)]
+    blocks.append(("assumed", _brief_assumptions(result, _proofs_among(shown))))
+    return [(label, text) for label, text in blocks if text]
+
+
+def _proofs_among(shown: Sequence[Verdict]) -> list[Verdict]:
+    return [v for v in shown if v.outcome is not Outcome.UNKNOWN and v.trace is None]
+
+
+def _searches(result: Run, shown: Sequence[Verdict], verbose: bool) -> Iterator[tuple[str, list[str]]]:
+    """Yield the labels "covered" and "searched", each with its lines."""
+    proofs = _proofs_among(shown)
     unknown = [v for v in shown if v.outcome is Outcome.UNKNOWN and v.extent.method is not Method.NONE]
-    assumed = _explained_assumptions(result, proofs) if verbose else _brief_assumptions(result, proofs)
     if not proofs and not unknown:  # a run needs no scope
-        return join_lines([labeled("searched", _effort_text(result, result.verdicts, verbose)), assumed])
+        yield "searched", [_effort_text(result, result.verdicts, verbose)]
+        return
 
     stated: set[str] = set()
-    blocks = []
     searched = unknown if verbose or not proofs else []  # the line of an unknown has its evidence
     for label, verdicts in (("covered", proofs), ("searched", searched)):
         runs = _phrases(verdicts, lambda verdict: _runs(verdict, result, verbose), stated)
@@ -67,8 +84,7 @@ def scope_text(result: Run, shown: Sequence[Verdict], verbose: bool = False) -> 
         elif lines and verdicts is proofs and any(v.outcome is Outcome.UNKNOWN for v in shown):
             lines[0] = f"{_subject_of(proofs)}: {lines[0]}"
         stated |= {*runs, *limits}
-        blocks.append(labeled(label, *lines))
-    return join_lines([*blocks, assumed])
+        yield label, lines
 
 
 def _has_run_beyond(shown: Sequence[Verdict], lines: Sequence[str]) -> bool:
@@ -239,7 +255,7 @@ def _brief_assumptions(result: Run, proofs: Sequence[Verdict]) -> str:
             briefs.append(render(one.brief, Context.STALL_STATED) if has_stall else one.brief)
     # Another proof may add a limit to the same assumption.
     briefs = [one for one in briefs if not any(other.startswith((f"{one}, ", f"{one}; ")) for other in briefs)]
-    return assumed_block(run_together([*briefs, *_environment_phrases(result)]))
+    return run_together([*briefs, *_environment_phrases(result)])
 
 
 def _effort_text(result: Run, verdicts: Sequence[Verdict], verbose: bool) -> str:

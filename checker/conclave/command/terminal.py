@@ -47,7 +47,11 @@ def wrap_text(text: str, start: str = "", hang: int = 2) -> str:
 
 def _columns(line: str) -> int:
     """The codes of colors take no room."""
-    return len(re.sub(r"\x1b\[\d+m", "", line))
+    return len(without_colors(line))
+
+
+def without_colors(text: str) -> str:
+    return re.sub(r"\x1b\[\d+m", "", text)
 
 
 def labeled(label: str, *items: str) -> str:

@@ -20,6 +20,7 @@ from conclave.semantics.traces.variable_choice import ALL_VARIABLES, VariableCho
 
 if TYPE_CHECKING:
     from conclave.command.reports.output import SuiteRow
+    from conclave.command.reports.run_head import RunHead
     from conclave.regression.suites.result import SuiteResult
     from conclave.semantics.requests.request import Request
 
@@ -73,7 +74,7 @@ def with_example(
     is_failing = any(one.outcome is not Outcome.HOLDS for one in result.with_traces) or result.refuted
     if not (args.picture or args.report) or is_failing or result.interrupted:
         return result
-    if result.with_traces and not result.costs:
+    if result.with_traces and not (result.costs or result.textbook):
         return result
     from conclave.deciding.asking.follow_up import with_grace
     from conclave.explaining.example_runs import find_example
@@ -95,7 +96,15 @@ def write_run(args: argparse.Namespace, result: Run) -> None:
     flush_verdicts()
     for output in output_formats():
         if output.of_run is not None and getattr(args, output.name, None):
-            _write(output, args, output.of_run(result))
+            text = output.with_head(result, _head(args, result)) if output.with_head else output.of_run(result)
+            _write(output, args, text)
+
+
+def _head(args: argparse.Namespace, result: Run) -> RunHead:
+    from conclave.command.show_head import head_of
+
+    is_verbose = getattr(args, "verbose", False) or getattr(args, "all", False)
+    return head_of(result, getattr(args, "property", None) or (), is_verbose)
 
 
 def write_suites(args: argparse.Namespace, results: Sequence[SuiteResult], unchecked: str) -> None:

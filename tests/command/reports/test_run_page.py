@@ -353,10 +353,10 @@ class Terms(Election):
         return i == self.term % 2
 
 
-def test_a_chip_keeps_every_qualifier() -> None:
+def test_the_table_of_verdicts_keeps_every_qualifier() -> None:
     page = run_report(check(Terms, bounded=True))
-    assert "◐ uniqueness (while term &lt; 2)<" in page
-    assert "○ validity (while term &lt; 2, vacuously)<" in page
+    assert "◐ holds while term &lt; 2<" in page
+    assert "○ holds while term &lt; 2, but vacuously<" in page
 
 
 @pytest.mark.parametrize("width", [1280, 390])
@@ -366,9 +366,9 @@ def test_source_panels_and_chips_wrap_their_lines(chromium: Browser, tmp_path: P
     trace = run(find_model("bully")(n=3, crashes=1), "crash(i=2)", "notice(i=1)", "no_answer(i=1)")
     opened(chromium, run_report(made_run(trace, name=name)), tmp_path)
     assert "No higher node answered in time" in chromium.text(".source pre")
-    assert name in chromium.text(".chips")
+    assert name in chromium.text(".head")
     too_wide = "return [...document.querySelectorAll(arguments[0])].filter(e => e.scrollWidth > e.clientWidth).length"
-    assert chromium.js(too_wide, ".source pre, .chips") == 0
+    assert chromium.js(too_wide, ".source pre, .head, .chips") == 0
 
 
 class Impatient(Election):

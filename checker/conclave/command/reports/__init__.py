@@ -11,6 +11,7 @@
 * ``run_picture.py`` adds a title to a diagram.
 * Pages: ``run_page.py`` is the report, ``evidence.py`` its section for one verdict, and ``page.py`` the skeleton. All
   HTML and SVG is built with ``markup.py``, which escapes it. ``player.js`` steps through a trace.
+  ``run_head.py`` begins the report with the main verdicts.
 * The explorer: ``live/`` is the page on which one walks through a model, and ``standalone/`` is the same page with the
   model in it, as JavaScript. Reports embed that, too.
 

@@ -100,15 +100,13 @@ def _mark_style(outcome: Outcome) -> str:
 
 
 def property_chip(verdict: Verdict, section_id: str) -> Markup:
-    """Return a link to the evidence, labeled with the property, the symbol of its outcome, and all qualifiers."""
+    """Return a link to the evidence, labeled with the property and its sign. The caller adds the qualifiers."""
     style = _mark_style(verdict.outcome)
     text = f"{verdict.sign} {verdict.property}"
     title = verdict.outcome.value + verdict.limit_qualifier
     if verdict.vacuous:
         style += " vacuous"
         title += f", but vacuously: {verdict.vacuous}"
-    if verdict.short_qualifier:
-        text += f" ({verdict.short_qualifier})"
 
     return element("a", text, class_=style, href=f"#{section_id}", title=title, data_evidence=section_id)
 

@@ -10,7 +10,7 @@ from dataclasses import dataclass, field
 from functools import cache
 from importlib import import_module
 from pkgutil import iter_modules
-from typing import NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
 
 from conclave.base.errors import Position
 from conclave.base.numerals import plural
@@ -18,6 +18,9 @@ from conclave.base.outputs import FileKind
 from conclave.language.diagnostics.source_positions import class_position, is_conclave_file
 from conclave.language.diagnostics.warnings import ModelWarning, sorted_warnings
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
+
+if TYPE_CHECKING:
+    from conclave.command.reports.run_head import RunHead
 
 
 class RowDifference(NamedTuple):
@@ -123,6 +126,7 @@ class OutputFormat:
     of_run: renders one result; None if unsupported. It returns None if there is nothing to write.
     of_suites: likewise for suites, given one row per configuration, and a suffix such as "; skipped: 1 verdict".
     kind: the kind of its file; None if the output is printed. A picture is rendered as SVG.
+    with_head: takes the place of ``of_run`` in a format that repeats the terminal's verdicts.
     """
 
     name: str
@@ -131,6 +135,7 @@ class OutputFormat:
     of_run: Callable[[Run], str | None] | None = None
     of_suites: Callable[[Sequence[SuiteRow], str], str | None] | None = None
     kind: FileKind | None = None
+    with_head: Callable[[Run, RunHead], str] | None = None
 
 
 @cache

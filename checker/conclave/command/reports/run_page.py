@@ -18,13 +18,13 @@ from conclave.command.reports.evidence import (
     lazy_sections,
     outcome_badge,
     probability_section,
-    property_chip,
     trace_player,
 )
 from conclave.command.reports.excerpts import source_excerpts
 from conclave.command.reports.markup import EMPTY, Markup, element, join
 from conclave.command.reports.output import SuiteRow, group_by_model, property_names, suite_summary, suite_warnings
 from conclave.command.reports.page import paragraph, slug, warning_boxes
+from conclave.command.reports.run_head import ALL_VERDICTS_ID, RunHead, head_markup
 from conclave.command.reports.run_picture import example_caption
 from conclave.command.reports.sequence.svg import sequence_svg
 from conclave.command.reports.several_markup import numbered_runs
@@ -48,25 +48,26 @@ _EXAMPLE_ID = "example_run"
 _TITLE = "What is claimed, and what was found"
 
 
-def run_report(run: Run) -> str:
+def run_report(run: Run, head: RunHead | None = None) -> str:
     section_ids = evidence_ids(run)
     explorer = embedded_explorer(run)
     rows = map(_verdict_row, run.verdicts, section_ids)
-    chips = list(map(property_chip, run.verdicts, section_ids))
+    ids_by_property = {verdict.property: id_ for verdict, id_ in zip(run.verdicts, section_ids, strict=True)}
+    links = []
     if run.example is not None:
-        chips.append(element("a", "an example", class_="mark", href=f"#{_EXAMPLE_ID}", data_evidence=_EXAMPLE_ID))
+        links.append(element("a", "an example", href=f"#{_EXAMPLE_ID}", data_evidence=_EXAMPLE_ID))
     untried = untried_in(run)
     body = element(
         "main",
         element("h1", run.title),
         paragraph(doc_summary(type(run.model).__doc__ or ""), "muted"),  # an inherited one describes another class
-        element("nav", *chips, class_="chips"),
+        head_markup(head or RunHead.of_all_verdicts(run), ids_by_property, links),
         warning_boxes(run.warnings),
         EMPTY if untried is None else paragraph(f"Note: {untried.text}"),
         EMPTY if run.chances is None else probability_section(run.chances),
         _example_section(run, explorer),
         _evidence_sections(run, section_ids, explorer),
-        element("h2", "What was checked"),
+        element("h2", "What was checked", id=ALL_VERDICTS_ID),
         join(map(paragraph, _scopes(run))),
         element("div", element("table", element("tbody", *rows), class_="verdicts"), class_="wide"),
         _isolated_failover(run),
@@ -162,12 +163,16 @@ def _unreached_source(unreached: Sequence[UnreachedLines]) -> Markup:
 
 def _cost_section(run: Run) -> Markup:
     """Return the message and step counts, with a run that sends the most messages."""
-    if not run.costs:
+    if not run.costs and run.textbook is None:
         return EMPTY
     rows = [
         element("tr", element("th", c.what), element("td", describe_cost(c)), element("td", f"until {c.until}"))
         for c in run.costs
     ]
+    if count := run.textbook:
+        span = " to ".join(dict.fromkeys(map(str, (count.fewest, count.most))))
+        cells = element("td", span), element("td", f"messages of the whole run, if {count.ASSUMPTIONS}")
+        rows.insert(0, element("tr", element("th", "textbook"), *cells))
 
     longest = None if run.most_messages is None else run.most_messages.most.trace
     picture = EMPTY

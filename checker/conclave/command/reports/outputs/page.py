@@ -2,17 +2,21 @@
 
 from collections.abc import Sequence
 from dataclasses import replace
+from typing import TYPE_CHECKING
 
 from conclave.base.outputs import FileKind
 from conclave.command.reports.output import OutputFormat, SuiteRow
 from conclave.semantics.results.verdict import Run
 
+if TYPE_CHECKING:
+    from conclave.command.reports.run_head import RunHead
 
-def _render_run(run: Run) -> str:
+
+def _render_run(run: Run, head: RunHead | None = None) -> str:
     # Every start loads this module, so the slow imports wait until they are needed.
     from conclave.command.reports.run_page import run_report
 
-    return run_report(run)
+    return run_report(run, head)
 
 
 def _render_suites(rows: Sequence[SuiteRow], unchecked: str) -> str:
@@ -30,4 +34,5 @@ OUTPUT = OutputFormat(
     _render_run,
     _render_suites,
     kind=FileKind.PAGE,
+    with_head=_render_run,
 )
