@@ -16,6 +16,7 @@ from conclave.command.reports.flow import MessageFlow, idle_steps, message_flow
 from conclave.command.reports.folding import routine_steps
 from conclave.command.reports.markup import EMPTY, Markup, compressed_markup, element, embedded_json, join, resource
 from conclave.command.reports.page import html_page, paragraph
+from conclave.command.reports.run_words import describe_irrelevant_steps
 from conclave.command.reports.sequence.layout import DESKTOP_WIDTH, PHONE_WIDTH
 from conclave.command.reports.sequence.svg import draw_sequence
 from conclave.command.reports.standalone.standalone_page import EmbeddedExplorer
@@ -31,7 +32,7 @@ from conclave.semantics.results.probabilistic_results import Chances, Distributi
 from conclave.semantics.results.verdict import Outcome, Verdict
 from conclave.semantics.traces.narrator import Narrator
 from conclave.semantics.traces.trace import Trace
-from conclave.semantics.traces.trace_text import describe_irrelevant_steps, doc_summary, format_position
+from conclave.semantics.traces.trace_text import doc_summary, format_position
 
 UNKNOWN_ID = "«section-id»"
 """Stands for the id of a section, which the process of a row of faults does not know. Escaping keeps it."""

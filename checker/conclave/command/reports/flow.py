@@ -16,6 +16,7 @@ from functools import cached_property
 from itertools import combinations, groupby, permutations
 from math import inf
 
+from conclave.command.reports.run_words import lane_name
 from conclave.command.reports.value_columns import value_columns
 from conclave.explaining.time_axis import TimeAxis
 from conclave.explaining.why.arrows import Arrow, MessageOutcome, arrows_of
@@ -29,7 +30,7 @@ from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.interpreter.parties import is_party_of, is_same_party, node_type, parties
 from conclave.semantics.traces.absolute_counters import with_absolute_counters
 from conclave.semantics.traces.trace import Trace, TraceStep
-from conclave.semantics.traces.trace_text import lane_name, node_name, short_node_name
+from conclave.semantics.traces.trace_text import node_name, short_node_name
 
 MAX_LANES_WITH_IDLE = 16
 """With more parties than this, idle parties get no lane."""

@@ -11,6 +11,7 @@ from dataclasses import dataclass, replace
 from functools import partial
 from typing import Any
 
+from conclave.command.reports.run_words import lane_name
 from conclave.explaining.expressions.shown_values import values_in
 from conclave.language.data.types import INSTANT, BoolType, MapType, OptionalType, Plain, RecordType, Type
 from conclave.language.election import identities_of
@@ -19,14 +20,7 @@ from conclave.language.tables import NumberedType
 from conclave.language.timers import has_instants
 from conclave.semantics.interpreter.parties import node_type
 from conclave.semantics.traces.shown_variables import shown_variables
-from conclave.semantics.traces.trace_text import (
-    budget_names,
-    format_variable,
-    lane_name,
-    one_line,
-    printable,
-    short_node_name,
-)
+from conclave.semantics.traces.trace_text import budget_names, format_variable, one_line, printable, short_node_name
 from conclave.semantics.traces.variable_choice import ALL_VARIABLES, UserExpression, VariableChoice
 
 _MAX_COLUMNS = 12

@@ -10,6 +10,7 @@ from decimal import ROUND_CEILING
 
 from conclave.command.reports.flow import partition_spans, partition_variables
 from conclave.command.reports.initial_state import initial_lines
+from conclave.command.reports.run_words import describe_irrelevant_steps, format_step_kind
 from conclave.command.reports.timeline.text import timeline_text
 from conclave.command.reports.value_columns import value_columns
 from conclave.explaining.run_ending import describe_loop
@@ -22,15 +23,7 @@ from conclave.semantics.traces.absolute_counters import with_absolute_counters
 from conclave.semantics.traces.narrator import Narrator
 from conclave.semantics.traces.shown_variables import hidden_names
 from conclave.semantics.traces.trace import Trace, TraceStep
-from conclave.semantics.traces.trace_text import (
-    budget_names,
-    describe_irrelevant_steps,
-    format_send,
-    format_step,
-    format_step_kind,
-    partition_sides,
-    printable,
-)
+from conclave.semantics.traces.trace_text import budget_names, format_send, format_step, partition_sides, printable
 
 MAX_DIGITS = 15
 """Longer numbers are rounded."""

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from conclave.command.reports.flow import LONG_RUN, MessageFlow
+from conclave.command.reports.run_words import format_step_kind
 from conclave.command.reports.sequence.frame import arrow_tooltip
 from conclave.command.reports.state_table import StateTable
 from conclave.explaining.run_ending import describe_loop
@@ -12,14 +13,7 @@ from conclave.explaining.timing.clock_rates import step_readings
 from conclave.explaining.why.arrows import Arrow
 from conclave.semantics.traces.executed_lines import LineTracer, MethodSource
 from conclave.semantics.traces.trace import TraceStep
-from conclave.semantics.traces.trace_text import (
-    doc_summary,
-    format_content,
-    format_send,
-    format_step,
-    format_step_kind,
-    printable,
-)
+from conclave.semantics.traces.trace_text import doc_summary, format_content, format_send, format_step, printable
 
 
 def trace_data(flow: MessageFlow, is_whole: bool = False) -> dict[str, Any]:

@@ -1,14 +1,11 @@
 """Builds the lifted copy of a model, and tells which bound a run of that copy passes."""
 
-import ast
-import re
-from collections.abc import Container, Iterable, Mapping
+from collections.abc import Container, Mapping
 from contextlib import suppress
 from dataclasses import replace
 from itertools import product
 
-from conclave.base.errors import Beyond, ConclaveError, Disabled, ModelFault, Position
-from conclave.base.syntax import module_in
+from conclave.base.errors import ConclaveError
 from conclave.language.classes.bytecode import functions_of
 from conclave.language.classes.referenced_names import is_users, names_in, names_in_user_code
 from conclave.language.data.domains import Map, Set
@@ -22,10 +19,8 @@ from conclave.language.data.sizes import (
 )
 from conclave.language.data.types import BagType, FifoType, IntType, MapType, OptionalType, OutOfRange, RecordType, Type
 from conclave.language.data.variant import copy_model, variant_of
-from conclave.language.diagnostics.source_positions import exception_position, is_environment_file
-from conclave.language.model import Model, State
-from conclave.language.steps import Step
-from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.language.diagnostics.source_positions import is_environment_file
+from conclave.language.model import Model
 
 _NUMBER_BITS = (16, 12, 10, 8, 6, 4, 3)
 """Widths of numbers that are tried in turn, since several may have to fit into one message."""
@@ -103,46 +98,6 @@ def extensible_capacities(lifted: Model) -> dict[str, int]:
         if isinstance(typ, FifoType | BagType) and typ.bound is not None and not typ.bound.is_open:
             capacities[typ.bound.name] = (typ.capacity if isinstance(typ, FifoType) else typ.most) + _EXTRA_CAPACITY
     return capacities
-
-
-def first_passed_bound(lifted: Model, steps: Iterable[tuple[State, Step]]) -> str | None:
-    """Return the condition of the first ``within`` that is false in a run, or None."""
-    beyond = _first_beyond(lifted, steps)
-    return None if beyond is None else _condition_at(lifted, exception_position(beyond))
-
-
-def passes_bound(lifted: Model, steps: Iterable[tuple[State, Step]]) -> bool:
-    return _first_beyond(lifted, steps) is not None
-
-
-def _first_beyond(lifted: Model, steps: Iterable[tuple[State, Step]]) -> Beyond | None:
-    interpreter = Interpreter(lifted)
-    for state, step in steps:
-        try:
-            interpreter.execute_strictly(state, step)
-        except Beyond as beyond:
-            return beyond
-        except Disabled, ModelFault:  # a step from another copy may be disabled
-            continue
-        except (ArithmeticError, AssertionError, AttributeError, LookupError, TypeError, ValueError) as error:
-            if exception_position(error) is None:  # else the model's own code has failed
-                raise
-    return None
-
-
-def _condition_at(model: Model, position: Position | None) -> str:
-    """Return the condition of the ``within`` at a position, with the values of parameters; "" without the source."""
-    if position is None:
-        return ""
-
-    def without_self(match: re.Match[str]) -> str:
-        return str(model.parameters.get(match[1], match[1]))
-
-    for node in ast.walk(module_in(position.file)):
-        match node:
-            case ast.Call(callee, [condition], lineno=position.line) if ast.unparse(callee).endswith("within"):
-                return re.sub(r"\bself\.(\w+)", without_self, ast.unparse(condition))
-    return ""
 
 
 class TypeTooSmall(Exception):

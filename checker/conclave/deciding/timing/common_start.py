@@ -50,7 +50,7 @@ def _has_running_timer(interpreter: Interpreter, state: State) -> bool:
     """Return whether a ``Timer`` runs, or a timeout with a duration, or whether a clock has been read."""
     model = interpreter.model
     if has_instants(model):
-        from conclave.deciding.timing.passed_instants import stored_readings
+        from conclave.deciding.timing.stored_readings import stored_readings
 
         if stored_readings(model, state):
             return True

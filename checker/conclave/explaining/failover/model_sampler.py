@@ -21,7 +21,7 @@ from conclave.base.numerals import format_count
 from conclave.base.waiting import Threads
 from conclave.checking.settled_start import from_settled
 from conclave.deciding import budgets
-from conclave.deciding.lifted.lifting import extensible_ranges, lift_by, passes_bound
+from conclave.deciding.lifted.lifting import extensible_ranges, lift_by
 from conclave.deciding.questions import with_finer_tick
 from conclave.deciding.sizes.affordable import MAX_CAPACITY
 from conclave.deciding.sizes.unrolling import reject_open_iteration, with_room_for_loops
@@ -48,6 +48,7 @@ from conclave.language.rules import Pace
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import control_copy, has_phases, longest_waits
 from conclave.refuting.growth.sampling import backlog_of_stalls, with_room_for_nodes
+from conclave.refuting.walks.passed_bounds import passes_bound
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.scope_text import belongs_to_environment
 from conclave.semantics.traces.absolute_counters import absolute_model

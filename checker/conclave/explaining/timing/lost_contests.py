@@ -12,8 +12,8 @@ from functools import partial
 from typing import NamedTuple
 
 from conclave.base.exact import exact
-from conclave.deciding.timing.passed_instants import passed_instant, with_moved_instant
 from conclave.diagnosing.recording.cells import StatePath, value_at
+from conclave.explaining.timing.passed_instants import passed_instant, with_moved_instant
 from conclave.explaining.timing.sums import (
     DELAY,
     LATE_MESSAGE,

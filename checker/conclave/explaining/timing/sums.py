@@ -181,7 +181,7 @@ class Chains:
     def _start_of_lease(self, tick: TraceStep, earlier: Iterator[TraceStep]) -> tuple[int, str, None]:
         """A tick matters if a ``Timer`` runs out in it, or a clock passes an ``Instant``."""
         if has_instants(self._trace.model):
-            from conclave.deciding.timing.passed_instants import origin_of_passed_instant
+            from conclave.explaining.timing.passed_instants import origin_of_passed_instant
 
             if origin := origin_of_passed_instant(self._interpreter, self._trace, tick):
                 return *origin, None

@@ -28,6 +28,7 @@ from conclave.language.timeouts.waits import without_fine_ticks
 from conclave.refuting.clocks.real_runs import is_due_to_rounding
 from conclave.refuting.saved.following import Followed, follow
 from conclave.refuting.saved.judging import NoViolation, OpenLoop, Undecided, judge
+from conclave.refuting.saved.normalized_steps import normalized_steps
 from conclave.refuting.saved.saved_run import SavedRun, has_counterexample, save
 from conclave.refuting.saved.times import saved_ticks, with_saved_times
 from conclave.refuting.walks.findings import FindingsBeyond
@@ -39,7 +40,7 @@ from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.property_selection import select_properties
 from conclave.semantics.results.limits import Limit, LimitKind, describe_bounds
 from conclave.semantics.results.verdict import Run, Stop, Verdict
-from conclave.semantics.traces.absolute_counters import absolute_model, normalized_steps
+from conclave.semantics.traces.absolute_counters import absolute_model
 from conclave.semantics.traces.replay import replay
 from conclave.semantics.traces.replayer import Replayer
 from conclave.semantics.traces.trace import Trace

@@ -11,11 +11,11 @@ from dataclasses import replace
 from conclave.base.deadline import Cause
 from conclave.base.errors import ModelFault
 from conclave.base.text import join_sentences
-from conclave.deciding.lifted.lifting import first_passed_bound
 from conclave.language.model import Model, Rule, State
 from conclave.language.steps import Step
 from conclave.refuting.walks.choices import rules_that_choose_collections
 from conclave.refuting.walks.loops import Loop
+from conclave.refuting.walks.passed_bounds import first_passed_bound
 from conclave.refuting.walks.stepper import OutOfWork, Stepper, Walk
 from conclave.refuting.walks.wider_bounds import LATE_ROUND, is_in_doubt, judge, required_disabled, steps_that_refute
 from conclave.semantics.interpreter.interpreter import Interpreter

@@ -27,7 +27,7 @@ from conclave.deciding.evidence import (
     Evidence,
     RelatedAnswer,
 )
-from conclave.deciding.lifted.lifting import TypeTooSmall, extensible_capacities, extensible_ranges, lift, passes_bound
+from conclave.deciding.lifted.lifting import TypeTooSmall, extensible_capacities, extensible_ranges, lift
 from conclave.deciding.lifted.walks import RANDOM_RUNS, Unbounded, WalkReport, WalksBeyond, walks_key
 from conclave.engines.counterexamples.confirm import counts_steps
 from conclave.engines.liveness.horizon.formulas import has_eventuality, may_have_bad_prefix
@@ -42,6 +42,7 @@ from conclave.refuting.walks.bad_prefixes import BadPrefixSearch
 from conclave.refuting.walks.bad_states import BadStateSearch, ViolationSearch
 from conclave.refuting.walks.findings import FindingsBeyond
 from conclave.refuting.walks.loops import LoopSearch
+from conclave.refuting.walks.passed_bounds import passes_bound
 from conclave.refuting.walks.schedules import Scheduler
 from conclave.refuting.walks.stepper import OutOfWork, Stepper, Walk, Work
 from conclave.refuting.walks.wider_bounds import is_spurious

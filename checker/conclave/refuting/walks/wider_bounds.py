@@ -14,7 +14,6 @@ from math import inf
 
 from conclave.base.errors import ConclaveError, ModelFault
 from conclave.deciding import violations
-from conclave.deciding.lifted.lifting import passes_bound
 from conclave.deciding.lifted.named_numbers import Named, named_values, raised, widening_numbers
 from conclave.deciding.lifted.number_parameters import chooses_numbers
 from conclave.deciding.lifted.walks import WALKS
@@ -27,6 +26,7 @@ from conclave.language.properties import NO_MODEL_ERROR, is_checked_if_enabled
 from conclave.language.steps import Step
 from conclave.refuting.walks.choices import runs_out_of_choices
 from conclave.refuting.walks.enumerations import Enumerations
+from conclave.refuting.walks.passed_bounds import passes_bound
 from conclave.refuting.walks.stepper import Stepper, Walk, Work, failing_step
 from conclave.semantics.interpreter.growth import numbers_of
 from conclave.semantics.interpreter.interpreter import Interpreter

@@ -22,7 +22,6 @@ from conclave.language.model import Model, Rule, RuleAction, State
 from conclave.language.params import named_links
 from conclave.language.partitions import LINK_HEALS, Partitions, side_of
 from conclave.language.party import PartyType
-from conclave.language.rules import RuleKind
 from conclave.language.steps import Step
 from conclave.language.timeouts.budget import EARLY_TIMEOUTS_LEFT, budget_of
 from conclave.language.timeouts.expansion import DUE
@@ -90,12 +89,6 @@ def identity_name(model: Model, node: Plain, state: State | None = None) -> str:
     """
     identities = identities_of(model, state)
     return f"id {identities[node]}" if type(node) is int and 0 <= node < len(identities) else ""
-
-
-def lane_name(model: Model, node: Plain, state: State | None = None) -> str:
-    """Return the heading of a lane, which links the two names of a node with an identity: ``id 12 (node 2)``."""
-    name = identity_name(model, node, state)
-    return f"{name} (node {node})" if name else node_name(model, node)
 
 
 def node_name(model: Model, node: Plain, state: State | None = None) -> str:
@@ -229,10 +222,6 @@ def budget_names(model: Model) -> frozenset[str]:
     return frozenset((shared | per_link | StateWording.of(model).hidden_variables) & model.variables.keys())
 
 
-def format_step_kind(step: TraceStep) -> str:
-    return "fault" if step.rule.kind is RuleKind.FAULT else ""
-
-
 def format_send(model: Model, message: Message, state: State | None = None) -> str:
     """Format as ``sends 3 to 2``, with a note if the target is down or unreachable."""
     text = f"sends {format_content(model, message)} to {short_node_name(model, message.target, state)}"
@@ -275,13 +264,6 @@ def join_with_or(names: Iterable[str]) -> str:
     """Format as ``bmc, induction or pdr``."""
     items = list(names)
     return " or ".join(filter(None, [", ".join(items[:-1]), *items[-1:]]))
-
-
-def describe_irrelevant_steps(trace: Trace) -> str:
-    numbers = join_with_and(sorted(trace.aside))
-    if len(trace.aside) == 1:
-        return f"step {numbers} has no part in this"
-    return f"steps {numbers} have no part in this"
 
 
 def format_length(trace: Trace) -> str:

@@ -18,6 +18,7 @@ from typing import Any
 
 from conclave.base.errors import ModelFault, UsageError
 from conclave.command.reports.flow import live_leaders, partition_variables
+from conclave.command.reports.run_words import format_step_kind
 from conclave.command.reports.text import trace_text
 from conclave.explaining.lookahead import LookaheadResult, nearest_goal
 from conclave.language.data.lifted_bounds import is_lifted
@@ -25,11 +26,12 @@ from conclave.language.faults.skew import OFFSET_LABELS
 from conclave.language.model import InitialKind, Model, State
 from conclave.language.timeouts.competition import present_timing
 from conclave.language.timeouts.waits import has_waits, tick_of, wait
+from conclave.refuting.saved.normalized_steps import normalized_step_names
 from conclave.semantics.interpreter.interpreter import Interpreter, StepOutcome
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.interpreter.waiting import prolonged
 from conclave.semantics.results.verdict import Verdict
-from conclave.semantics.traces.absolute_counters import AbsoluteStepper, normalized_step_names, with_absolute_counters
+from conclave.semantics.traces.absolute_counters import AbsoluteStepper, with_absolute_counters
 from conclave.semantics.traces.narrator import Narrator
 from conclave.semantics.traces.replay import replay, trace_step
 from conclave.semantics.traces.replayer import Replayer
@@ -38,7 +40,6 @@ from conclave.semantics.traces.trace_text import (
     doc_summary,
     format_send,
     format_step,
-    format_step_kind,
     format_variable,
     partition_sides,
     printable,

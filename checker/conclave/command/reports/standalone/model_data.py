@@ -14,6 +14,7 @@ from typing import Any
 
 from conclave.base.errors import ConclaveError
 from conclave.command.reports.live.simulator import MAX_INITIAL_STATES, StepSimulator
+from conclave.command.reports.run_words import lane_name
 from conclave.command.reports.standalone.javascript import JavaScriptPrinter, cell_encodings
 from conclave.command.reports.state_table import StateTable, TableRow
 from conclave.language.classes.bound_rules import Rule
@@ -35,7 +36,6 @@ from conclave.semantics.traces.shown_variables import WordedType, shown_content_
 from conclave.semantics.traces.trace_text import (
     doc_summary,
     format_position,
-    lane_name,
     node_name,
     partition_sides,
     printable,

@@ -5,19 +5,14 @@ module tries it: it moves each stored instant a tick later, and sees whether the
 """
 
 from contextlib import suppress
-from typing import NamedTuple
 
 from conclave.base.errors import ModelFault
-from conclave.language.instants import is_reading, map_instants
+from conclave.deciding.timing.stored_readings import StoredReading, stored_readings
+from conclave.language.instants import map_instants
 from conclave.language.model import Model, State
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.interpreter.timer_waits import leadership
 from conclave.semantics.traces.trace import Trace, TraceStep
-
-
-class StoredReading(NamedTuple):
-    variable: str
-    instant: int
 
 
 def origin_of_passed_instant(interpreter: Interpreter, trace: Trace, wait: TraceStep) -> tuple[int, str] | None:
@@ -46,17 +41,6 @@ def with_moved_instant(model: Model, state: State, name: str, instant: int, dela
     values = dict(zip(model.variables, state, strict=True))
     values[name] = map_instants(model.variables[name], values[name], lambda one: one + delay if one == instant else one)
     return tuple(values.values())
-
-
-def stored_readings(model: Model, state: State) -> list[StoredReading]:
-    """Return the readings in the author's variables, each with the name of its variable."""
-    readings: list[StoredReading] = []
-    for (name, typ), value in zip(model.variables.items(), state, strict=True):
-        if name in model.declared_variables and name not in model.networks:
-            instants: list[int] = []
-            map_instants(typ, value, instants.append)
-            readings += (StoredReading(name, instant) for instant in instants if is_reading(instant))
-    return readings
 
 
 def _observation(interpreter: Interpreter, state: State) -> object:
