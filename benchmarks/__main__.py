@@ -4,8 +4,6 @@ Each checker is timed from model source to verdict. The checkers alternate, and 
 the same numbers of states and transitions, except under partial-order reduction.
 """
 
-from __future__ import annotations
-
 import argparse
 import sys
 

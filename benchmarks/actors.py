@@ -1,7 +1,5 @@
 """Elections as actors beside the shipped models, with equal counts: ``python -m benchmarks.actors``."""
 
-from __future__ import annotations
-
 import argparse
 import sys
 

@@ -4,8 +4,6 @@ Processes share no variable or clock, so that all of TChecker's algorithms apply
 The label ``two`` marks two leaders in a term, and ``bad`` marks that or a link that overflows.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from itertools import permutations, product
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """The default engine from start to exit, beside SPIN: ``python -m benchmarks --brief``, or ``--guard``."""
 
-from __future__ import annotations
-
 import os
 import sys
 from collections.abc import Sequence

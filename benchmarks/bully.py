@@ -4,8 +4,6 @@ Links are FIFO and hold ``room`` messages, which must suffice. There are no wron
 are those to a crashed node.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from benchmarks.promela import processes

@@ -1,7 +1,5 @@
 """The benchmarks of the comparison: one model for all checkers, with the counts that each must report."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
 from functools import partial

@@ -1,7 +1,5 @@
 """Chang and Roberts' election in Promela, Murphi and TLA+: one candidacy per node, FIFO links, no faults."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from itertools import permutations
 

@@ -1,7 +1,5 @@
 """Time single commands: ``python -m benchmarks.commands [TABLE ...]`` prints those tables."""
 
-from __future__ import annotations
-
 import argparse
 import re
 import tempfile

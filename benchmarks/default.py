@@ -3,8 +3,6 @@
 The recordings say which engine is best for each question. The worst rows come first.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import math

@@ -3,8 +3,6 @@
 It measures the time to each verdict, and the speed and memory of random runs. Builds are not timed.
 """
 
-from __future__ import annotations
-
 import argparse
 import multiprocessing
 import os

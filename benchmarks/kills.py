@@ -5,8 +5,6 @@ verdicts must equal those of an uninterrupted search in memory; otherwise the ex
 that each rule discovered is not compared, since it depends on the order of expansion.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import random

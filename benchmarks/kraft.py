@@ -1,7 +1,5 @@
 """The draft ``drafts/kraft.py`` in Promela, step for step, with crashes and without wrong suspicions."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from benchmarks.process import ROOT

@@ -7,8 +7,6 @@ chooses an engine. SPIN checks safety alone, which is all that the models in Pro
 A second table has what is decided for five nodes, property by property. ``--five-nodes`` prints only that one.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import shutil

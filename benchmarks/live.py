@@ -4,8 +4,6 @@ A program's own time is that of its threads, with their calls of the virtual mac
 handlers. The clock starts when the libraries are imported.
 """
 
-from __future__ import annotations
-
 import argparse
 import time
 from collections.abc import Callable, Iterator

@@ -1,7 +1,5 @@
 """Time ``conclave explain``: ``python -m benchmarks.logs`` prints its processor time for long logs of each format."""
 
-from __future__ import annotations
-
 import argparse
 import tempfile
 import time

@@ -4,8 +4,6 @@ Times are processor times from model to verdict. All engines promise a shortest 
 agree. For lassos only the verdicts are compared, since the engines minimize them in different ways.
 """
 
-from __future__ import annotations
-
 import argparse
 import os
 import sys

@@ -1,7 +1,5 @@
 """Formatting of the Markdown tables in ``README.md``."""
 
-from __future__ import annotations
-
 import os
 import platform
 import re

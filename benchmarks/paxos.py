@@ -5,8 +5,6 @@ including those in votes and messages, until the lowest is 0. It takes no step t
 ahead.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from benchmarks.promela import processes

@@ -1,7 +1,5 @@
 """Drivers that run each compared checker from model source to verdict."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

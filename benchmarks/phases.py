@@ -3,8 +3,6 @@
 ``python -m benchmarks.phases -- MODEL ARGUMENT ...`` does so for any arguments of ``conclave run``.
 """
 
-from __future__ import annotations
-
 import argparse
 import sys
 import tempfile

@@ -4,8 +4,6 @@ Change a share or a constant of the scheduler, and see at once what that does to
 An engine that gets more time than was recorded goes on as it last reported, and decides nothing.
 """
 
-from __future__ import annotations
-
 import argparse
 import math
 from collections.abc import Mapping

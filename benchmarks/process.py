@@ -1,7 +1,5 @@
 """Run a program and measure its time and peak memory."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import tempfile

@@ -3,8 +3,6 @@
 It needs the extra ``examples``, ``pip install --no-deps raftos msgpack``, and ``detangle`` for the first row.
 """
 
-from __future__ import annotations
-
 import argparse
 import statistics
 import sys

@@ -1,7 +1,5 @@
 """Helpers that generate Promela processes."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 
 

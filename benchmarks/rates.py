@@ -3,8 +3,6 @@
 The plain explorer checks all state properties of each model for a fixed time.
 """
 
-from __future__ import annotations
-
 import argparse
 import sys
 

@@ -5,8 +5,6 @@ The explorer goes on if it expects to finish, since the default engine may wait 
 Times are processor seconds, so the machine need not be idle. ``benchmarks.policy`` replays the file. Linux only.
 """
 
-from __future__ import annotations
-
 import gc
 import json
 import math

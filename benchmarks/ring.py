@@ -4,8 +4,6 @@ A Promela message is a number: a bit for COORDINATOR, the leader (0 for ELECTION
 Links hold ``room`` messages, which must suffice. There are no wrong suspicions and no timeouts.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from benchmarks.promela import process, processes

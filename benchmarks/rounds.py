@@ -1,7 +1,5 @@
 """Lets checkers take turns on one benchmark, so that a drift of the machine's speed affects all alike."""
 
-from __future__ import annotations
-
 import tempfile
 from collections.abc import Sequence
 from pathlib import Path

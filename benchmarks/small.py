@@ -4,8 +4,6 @@ A model is generated from a seed. Its nodes gossip along a random graph. It comb
 are sets, nested comprehensions, and perhaps an unbounded counter, a crash, and a list of open size.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import subprocess

@@ -4,8 +4,6 @@ Seeded processes with rare branches, choices and cycles inside of cycles must ha
 Times are those of the processor, from a finished process to its values.
 """
 
-from __future__ import annotations
-
 import argparse
 import sys
 import tempfile

@@ -3,8 +3,6 @@
 Both tools check uniqueness with one crash and no stall, from source to verdict. It fails unless their verdicts agree.
 """
 
-from __future__ import annotations
-
 import argparse
 import shutil
 import tempfile

@@ -1,7 +1,5 @@
 """The draft ``drafts/timed_raft.py`` in Promela, with discrete time, crashes, and links that are never slow."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from benchmarks.process import ROOT

@@ -4,8 +4,6 @@ A function of ``PHASES`` is wrapped when its module is imported, so that the com
 the same order. Forked processes append to the same log. ``phases.py`` reads it.
 """
 
-from __future__ import annotations
-
 import os
 import sys
 import threading

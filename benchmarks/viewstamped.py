@@ -3,8 +3,6 @@
 Uniqueness follows from the numbering of the views, so the Promela checks only that no link overflows.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from benchmarks.process import ROOT

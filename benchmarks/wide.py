@@ -4,8 +4,6 @@ Identities, priorities or future random numbers are chosen initially from a wide
 original algorithm.
 """
 
-from __future__ import annotations
-
 from conclave import Anything, Election, Map, Network, Optional, Param, Permutations, Range, Record, rule, when
 from conclave.models.bully import Bully
 from conclave.models.chang_roberts import ChangRoberts

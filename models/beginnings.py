@@ -1,7 +1,5 @@
 """A mixin for the scenarios in which textbooks count messages: who leads at first, and who may notice a crash."""
 
-from __future__ import annotations
-
 from enum import Enum
 from typing import TYPE_CHECKING
 

@@ -16,8 +16,6 @@ Properties, and the assumptions they need:
 * With crash-stop nodes, reordering and duplication are harmless.
 """
 
-from __future__ import annotations
-
 from conclave import UNLIMITED, Election, Map, Network, Optional, Param, when, within
 from conclave.models.beginnings import Beginning as Beginning
 from conclave.models.beginnings import Beginnings

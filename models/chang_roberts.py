@@ -19,8 +19,6 @@ assumptions:
 Message complexity, without faults and if all nodes are candidates: 2n - 1 to n(n + 1)/2, plus n for the announcement.
 """
 
-from __future__ import annotations
-
 from conclave import ANY, UNLIMITED, Election, Map, Network, Param, when, within
 from conclave.models.identities import IdentityOrElected, Initiators, negated
 from conclave.models.plain.chang_roberts import PlainChangRoberts

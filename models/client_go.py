@@ -24,8 +24,6 @@ Properties, and the assumptions they need:
 * After a crash, another node leads in less than the rounded lease plus ``4.4 * retry + 4 * response``.
 """
 
-from __future__ import annotations
-
 from conclave import Election, Instant, Map, Optional, Param, Party, Var, rule, timeout, when
 from conclave.errors import UsageError
 

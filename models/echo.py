@@ -21,8 +21,6 @@ be reordered. Without these assumptions:
 Message complexity: two per link for a wave that returns, at most two for any other wave, and two for the announcement.
 """
 
-from __future__ import annotations
-
 from conclave import Election, Map, Network, Optional, Param, Range, initial, receive, rule, when
 from conclave.errors import UsageError
 from conclave.language.partitions import Topology

@@ -19,8 +19,6 @@ the same identity in all rounds. Without these assumptions:
 Message complexity: 2n in each of at most floor(log2(n)) + 1 rounds, plus n for the announcement.
 """
 
-from __future__ import annotations
-
 from enum import Enum
 
 from conclave import Election, Map, Network, Optional, receive, rule, when

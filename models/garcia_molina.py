@@ -28,8 +28,6 @@ Properties, and the assumptions they need:
   halted all others.
 """
 
-from __future__ import annotations
-
 from enum import Enum
 
 from conclave import UNLIMITED, Election, Map, Network, Optional, Param, Set, invariant, receive, rule, when

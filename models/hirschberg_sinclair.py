@@ -21,8 +21,6 @@ Message complexity: at most 8n + 8n log2(n) by the paper, plus n for the announc
 order of candidacies. It is highest if smaller identities start first, so that none is stopped early by a larger one.
 """
 
-from __future__ import annotations
-
 from enum import Enum
 
 from conclave import Election, Map, Network, Range, Record, receive, rule, when

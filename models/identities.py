@@ -1,7 +1,5 @@
 """Mixins for ring elections in which the node with the largest identity should lead."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from typing import TYPE_CHECKING, Any
 

@@ -22,8 +22,6 @@ Properties, and the assumptions they need:
   timeout, or a crash and a restart. ``declines_own=true`` fixes it.
 """
 
-from __future__ import annotations
-
 from enum import Enum
 
 from conclave import (

@@ -26,8 +26,6 @@ The algorithm assumes that all nodes know n, no crashes, and reliable FIFO links
   prevent it. A lost message or a crash also deadlocks the ring.
 """
 
-from __future__ import annotations
-
 from enum import Enum
 
 from conclave import (

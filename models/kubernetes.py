@@ -23,8 +23,6 @@ Two leaders without a bug:
 times, but counts its deadline only from when the next renewal is due.
 """
 
-from __future__ import annotations
-
 from conclave import UNLIMITED, Bool, Election, Map, Optional, Param, Timer, Var, fault, lemma, rule, when
 from conclave.errors import UsageError
 from conclave.language.diagnostics.warnings import ModelWarning, warn

@@ -16,8 +16,6 @@ Properties, and the assumptions they need:
 * Eventually some client leads: one request both sets a watch and checks that the file exists, so no deletion is missed.
 """
 
-from __future__ import annotations
-
 from enum import Enum
 
 from conclave import Coordination, Election, Map, invariant, lemma, rule, when

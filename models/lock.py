@@ -13,8 +13,6 @@ Properties, and the assumptions they need:
 * Eventually some client leads.
 """
 
-from __future__ import annotations
-
 from conclave import Bool, Coordination, Election, Map, lemma, rule, when
 
 

@@ -11,8 +11,6 @@ SOSP 1989, for the lease.
 The refinement holds if clocks drift apart by at most ``margin``. With more drift, two nodes hold the lock at once.
 """
 
-from __future__ import annotations
-
 from conclave import Model, Param, Range, Set, refines, rule, when
 from conclave.models.lease import Lease
 

@@ -17,8 +17,6 @@ Two leaders without a bug: ``conclave run patroni hangs=1``. The agent hangs and
 primary.
 """
 
-from __future__ import annotations
-
 from conclave import Bool, Election, Map, Optional, Param, Var, fault, lemma, override, rule, when
 
 

@@ -27,8 +27,6 @@ Properties, and the assumptions they need:
   to the backoff while it receives WAL, and then for its next loop. Count that wait in ``takeover_delay``.
 """
 
-from __future__ import annotations
-
 from enum import Enum
 from typing import Any
 

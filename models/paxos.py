@@ -23,8 +23,6 @@ The algorithm assumes *stable storage* for a node's promise and last vote. Prope
 Uniqueness of the leader is not claimed: ``--property uniqueness`` shows two leaders.
 """
 
-from __future__ import annotations
-
 from enum import Enum
 
 from conclave import (

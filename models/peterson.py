@@ -26,8 +26,6 @@ Message complexity: 2n in each of at most floor(log2(n)) phases with several act
 complete the ring, and n for the announcement. Peterson's takes slightly fewer.
 """
 
-from __future__ import annotations
-
 from enum import Enum
 
 from conclave import Election, Map, Network, Optional, Param, receive, rule, when

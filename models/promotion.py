@@ -16,8 +16,6 @@ Properties, and the assumptions they need:
 * While a majority is up, all nodes eventually follow one primary.
 """
 
-from __future__ import annotations
-
 from enum import Enum
 
 from conclave import Election, Map, Optional, Param, Range, Set, Var, invariant, lemma, rule, when

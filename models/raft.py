@@ -26,8 +26,6 @@ Properties, and the assumptions they need:
   stay.
 """
 
-from __future__ import annotations
-
 from enum import Enum
 from functools import reduce
 from operator import or_

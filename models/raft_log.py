@@ -18,8 +18,6 @@ identify an entry, and a log is a list of terms. Once all nodes have the oldest 
 logs, so unbounded logs and terms need only finitely many states.
 """
 
-from __future__ import annotations
-
 from enum import Enum
 from typing import ClassVar
 

@@ -25,8 +25,6 @@ violate *progress* and *lasting leader*, and *no dead end* is unknown. With ``re
 candidate, as the dissertation demands, and they hold.
 """
 
-from __future__ import annotations
-
 from functools import reduce
 from operator import or_
 

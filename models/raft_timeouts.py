@@ -10,8 +10,6 @@ latency=1``, or more finely ``width=30 latency=2``. With three servers and the s
 timeouts expire within ``latency`` ticks, which has probability ((W - L) ((L + 1)³ - L³) + L³) / W³.
 """
 
-from __future__ import annotations
-
 from conclave import Bool, Map, Model, Optional, Param, Range, Timer, Uniform, rule, when
 
 

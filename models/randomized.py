@@ -25,8 +25,6 @@ Without the assumptions,
   With reordering a duplicate may be of any age, so no bounded round number suffices.
 """
 
-from __future__ import annotations
-
 from conclave import Election, Network
 from conclave.models.plain.randomized import PlainRandomized
 from conclave.models.plain.randomized import Status as Status

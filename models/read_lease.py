@@ -21,8 +21,6 @@ Properties, and the assumptions they need:
   ticks until something wakes them (``hibernate_regions``).
 """
 
-from __future__ import annotations
-
 from conclave import Election, Instant, Map, Network, Param, receive, restart_timer, timeout, when
 from conclave.errors import UsageError
 

@@ -14,8 +14,6 @@ Properties, and the assumptions they need:
   while a store is down. In practice, random retry delays make that unlikely.
 """
 
-from __future__ import annotations
-
 from conclave import (
     UNLIMITED,
     Election,

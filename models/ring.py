@@ -20,8 +20,6 @@ Properties, and the assumptions they need:
   listed node removes it.
 """
 
-from __future__ import annotations
-
 from enum import Enum
 
 from conclave import UNLIMITED, Election, Map, Network, Optional, Param, Range, Record, Set, rule, when, within

@@ -14,8 +14,6 @@ Properties, and the assumptions they need:
 * After a crash, another node leads in less than ``ttl + skew + period``.
 """
 
-from __future__ import annotations
-
 from conclave import Election, Instant, Map, Optional, Param, Var, timeout
 
 

@@ -23,8 +23,6 @@ Two leaders without a bug: ``conclave run sentinel failures=0 naps=1``. The sent
 resumes and accepts writes.
 """
 
-from __future__ import annotations
-
 from enum import Enum
 
 from conclave import (

@@ -7,8 +7,6 @@ again, so a node that was skipped wrongly, or has restarted, is back on the ring
 No live node is skipped if ``answer > 2 * latency``, and no message is late or lost.
 """
 
-from __future__ import annotations
-
 from enum import Enum
 from typing import TYPE_CHECKING, Any
 

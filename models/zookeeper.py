@@ -27,8 +27,6 @@ With ``detailed``, the model also shows behavior seen in real logs: a server cou
 its own notification, and a reply sent during a change may report the old state, or a mix of old and new.
 """
 
-from __future__ import annotations
-
 from enum import Enum
 from typing import Any
 

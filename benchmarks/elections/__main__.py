@@ -1,7 +1,5 @@
 """Which drafts ``every-n`` proves without a lemma: ``python -m benchmarks.elections``."""
 
-from __future__ import annotations
-
 import argparse
 import json
 import sys

@@ -1,7 +1,5 @@
 """Known bugs in Chang and Roberts' election with timeouts."""
 
-from __future__ import annotations
-
 from conclave import Record
 from conclave.models.chang_roberts_timed import ChangRobertsTimed
 

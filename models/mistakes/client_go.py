@@ -1,7 +1,5 @@
 """Known bugs of leases in the manner of client-go."""
 
-from __future__ import annotations
-
 from conclave.models.client_go import ClientGo
 
 

@@ -1,7 +1,5 @@
 """Known bugs in uses of Kubernetes' leader election."""
 
-from __future__ import annotations
-
 from conclave.models.kubernetes import Kubernetes
 
 

@@ -1,7 +1,5 @@
 """Known bugs in elections by numbered files."""
 
-from __future__ import annotations
-
 from conclave import Bool, Election, Map, override, rule, when
 from conclave.models.latch import Latch, Phase
 

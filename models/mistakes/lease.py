@@ -1,7 +1,5 @@
 """Known bugs in uses of leases."""
 
-from __future__ import annotations
-
 from conclave import Param, Record
 from conclave.models.lease import Lease
 

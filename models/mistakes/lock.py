@@ -1,7 +1,5 @@
 """Known bugs in elections by a lock."""
 
-from __future__ import annotations
-
 from conclave.models.lock import Lock
 
 

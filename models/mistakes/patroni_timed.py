@@ -1,7 +1,5 @@
 """Known bugs of Patroni's timing."""
 
-from __future__ import annotations
-
 from conclave import when
 from conclave.models.patroni_timed import PatroniTimed, Phase
 

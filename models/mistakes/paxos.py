@@ -1,7 +1,5 @@
 """Known bugs in implementations of Paxos."""
 
-from __future__ import annotations
-
 from conclave import Record
 from conclave.models.paxos import Paxos
 

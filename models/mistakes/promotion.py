@@ -1,7 +1,5 @@
 """Known bugs in database failover."""
 
-from __future__ import annotations
-
 from conclave import Param
 from conclave.models.promotion import Promotion, Replication
 

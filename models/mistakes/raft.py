@@ -1,7 +1,5 @@
 """Known bugs in implementations of Raft's election."""
 
-from __future__ import annotations
-
 from conclave import Election, Map, Range, Record
 from conclave.models.raft import Kind, Raft, Role
 

@@ -1,7 +1,5 @@
 """Known bugs in implementations of Raft's log replication."""
 
-from __future__ import annotations
-
 from conclave import Election, Map, Param, Range, rule, when
 from conclave.models.raft_log import RaftLog, Role
 

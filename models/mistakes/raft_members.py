@@ -1,7 +1,5 @@
 """Known bugs in Raft's membership changes."""
 
-from __future__ import annotations
-
 from conclave import Election, Map, Param, Set, rule, when
 from conclave.models.raft_log import Role
 from conclave.models.raft_members import RaftJoint, RaftMembers

@@ -1,7 +1,5 @@
 """Known bugs in the randomized election with heartbeats."""
 
-from __future__ import annotations
-
 from conclave.models.randomized_timed import RandomizedTimed
 
 

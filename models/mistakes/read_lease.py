@@ -1,7 +1,5 @@
 """Known bugs of the leases of Raft leaders."""
 
-from __future__ import annotations
-
 from conclave.models.read_lease import ReadLease
 
 

@@ -1,7 +1,5 @@
 """Known bugs in uses of Redlock."""
 
-from __future__ import annotations
-
 from conclave import Param
 from conclave.models.redlock import Redlock
 

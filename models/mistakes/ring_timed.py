@@ -1,7 +1,5 @@
 """Known bugs in the ring election with timeouts."""
 
-from __future__ import annotations
-
 from conclave import Record
 from conclave.models.ring_timed import Kind, RingTimed
 

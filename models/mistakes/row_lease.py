@@ -1,7 +1,5 @@
 """Known bugs of leases with an expiry time in a row."""
 
-from __future__ import annotations
-
 from conclave.models.row_lease import RowLease
 
 

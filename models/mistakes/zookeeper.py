@@ -1,7 +1,5 @@
 """Known bugs in ZooKeeper's election."""
 
-from __future__ import annotations
-
 from conclave import Record
 from conclave.models.zookeeper import Zookeeper
 

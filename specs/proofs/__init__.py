@@ -5,8 +5,6 @@ Each proof is one file with one class, ``Proof``, which continues the body of th
 see the model as its base. ``ring.py`` is a short example.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 from importlib import import_module

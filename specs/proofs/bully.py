@@ -6,8 +6,6 @@ When crashes have stopped and the last messages of the crashed nodes have arrive
 itself: from then on, the highest live node owes it a COORDINATOR. All other elections are started by lower nodes.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from conclave import lemma, measure

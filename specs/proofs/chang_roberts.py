@@ -3,8 +3,6 @@
 ``conclave run chang-roberts --engine every-n --property termination``
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from conclave import lemma, measure

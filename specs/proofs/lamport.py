@@ -9,8 +9,6 @@ a live node. If there is a leader, every live node has heard its last victory. I
 each for a node that supports a higher claim, which is impossible among finitely many.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from conclave import lemma, measure

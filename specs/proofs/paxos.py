@@ -3,8 +3,6 @@
 ``conclave run paxos --engine every-n --property "one value"``
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from conclave import Record, ever, lemma

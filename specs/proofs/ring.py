@@ -3,8 +3,6 @@
 ``conclave run ring --engine every-n --property uniqueness``
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from conclave import lemma

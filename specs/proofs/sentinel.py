@@ -3,8 +3,6 @@
 ``conclave run sentinel --engine every-n --property uniqueness``
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import TYPE_CHECKING
 

@@ -3,8 +3,6 @@
 Imports are local because every model imports this module. Calls from several threads are serialized.
 """
 
-from __future__ import annotations
-
 import gc
 import sys
 from collections.abc import Callable, Iterator, Mapping, Sequence

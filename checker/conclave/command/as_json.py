@@ -5,8 +5,6 @@ them, so they stay as they are when an attribute is renamed. A trace becomes its
 steps. Most keys for the optional parts of a verdict are left out if there is nothing to say.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import TYPE_CHECKING, Any
 

@@ -1,7 +1,5 @@
 """The option ``--why`` of ``conclave run`` and ``conclave replay``: questions about the run that is shown."""
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace

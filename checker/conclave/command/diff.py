@@ -6,8 +6,6 @@ result. Unchanged configurations are printed at once, and the others at the end,
 What cannot be compared is listed with the reason, and an unknown result fails like a change.
 """
 
-from __future__ import annotations
-
 import argparse
 import re
 import shlex

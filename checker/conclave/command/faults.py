@@ -4,8 +4,6 @@
 arguments, and writes the files that they ask for.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import sys

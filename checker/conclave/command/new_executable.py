@@ -1,7 +1,5 @@
 """``conclave new NAME --language``: create a folder with an election in another language, its adapter and a suite."""
 
-from __future__ import annotations
-
 import re
 import shutil
 import subprocess

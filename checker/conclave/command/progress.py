@@ -6,8 +6,6 @@ line every ten seconds; with ``--json``, nothing. Progress goes to standard erro
 counterexamples it has printed, so that the final report does not repeat them.
 """
 
-from __future__ import annotations
-
 import os
 import sys
 import threading

@@ -5,8 +5,6 @@ The report names the project's suites that lie outside ``testpaths``. pytest loa
 imports Conclave only once it meets a file that may be a suite, or that table.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import sys

@@ -5,8 +5,6 @@ saved parameters and the user's changes, and has ``refuting/saved/replaying.py``
 so that a question with a step's number means what the user has seen. There is no search.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import os

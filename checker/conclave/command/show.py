@@ -11,8 +11,6 @@ after it. Nothing is said twice: a run that refutes several properties appears o
     next     conclave replay --why 'leader[1]'          ``next_step.py``, which ``run.py`` calls afterwards
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Collection, Hashable, Sequence
 from dataclasses import replace

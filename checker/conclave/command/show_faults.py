@@ -1,7 +1,5 @@
 """Prints the table of faults in the terminal, row by row."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 
 from conclave.base.deadline import Deadline

@@ -1,7 +1,5 @@
 """Formats one run for the terminal: as a timeline, a sequence diagram, or a list of steps with their values."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import TYPE_CHECKING
 

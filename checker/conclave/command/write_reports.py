@@ -1,7 +1,5 @@
 """The options that request report files, and the writing of those files by the rules of ``base/outputs.py``."""
 
-from __future__ import annotations
-
 import argparse
 import os
 import sys

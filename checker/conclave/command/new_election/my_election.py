@@ -12,8 +12,6 @@ It fails on a slow link: a node that misses the heartbeats leads beside the high
 After a restart, too, two nodes may lead for a moment.
 """
 
-from __future__ import annotations
-
 from enum import Enum
 
 from conclave import Election, Map, Network, Optional, Param, receive, restart_timer, timeout, when

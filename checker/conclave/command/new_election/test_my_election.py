@@ -1,7 +1,5 @@
 """What MyElection guarantees; my_election.toml has more."""
 
-from __future__ import annotations
-
 import pytest
 from conclave import assert_holds
 

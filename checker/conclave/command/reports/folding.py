@@ -4,8 +4,6 @@ A run always shows its faults, its last step, and the first step of its loop. Th
 of leader, the loop, and the steps before the end, from the last one backward.
 """
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
 from functools import cache

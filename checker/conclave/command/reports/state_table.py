@@ -4,8 +4,6 @@ A nested map gets its own table. If it holds records, that table has a column pe
 attribute that changes, and each chosen expression gets a row.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import partial

@@ -1,7 +1,5 @@
 """Serializes a trace for the player script of a page, with the lines of the model's source that each step executes."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from conclave.command.reports.flow import LONG_RUN, MessageFlow

@@ -3,8 +3,6 @@
 If a search did not finish and no such steps are known, a sample of its states shows which variables are large.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import accumulate

@@ -4,8 +4,6 @@ A ``Value`` knows the values that it is computed from, and a ``Branch`` or an ``
 it. ``inputs_of`` follows these links back to the cells of the state.
 """
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field

@@ -5,8 +5,6 @@ stack, of the branches that have led to the current statement. A branch stays th
 if that statement could have jumped over what follows.
 """
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager

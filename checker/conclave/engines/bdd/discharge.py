@@ -1,7 +1,5 @@
 """Discharges obligations with Z3 in parallel, using the solver configuration that suits each kind."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from concurrent.futures import wait
 from contextvars import copy_context

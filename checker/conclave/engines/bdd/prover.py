@@ -7,8 +7,6 @@ The exact encoding proves the most, and is the only one that can refute. An atte
 rule out a proof of every open property.
 """
 
-from __future__ import annotations
-
 import weakref
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, field

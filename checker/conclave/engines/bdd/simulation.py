@@ -4,8 +4,6 @@ Each variable of the encoding, including inputs, is a function of the model's st
 each step of the encoding must equal the model's step, as long as no link overflows.
 """
 
-from __future__ import annotations
-
 import random
 from collections import defaultdict
 from collections.abc import Iterator, Sequence

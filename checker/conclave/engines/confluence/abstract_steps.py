@@ -22,8 +22,6 @@ A stale message may thus hold back normalization from any place in a link. Recei
 counters sooner, which by (1) disables nothing.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field

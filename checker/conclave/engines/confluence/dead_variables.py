@@ -6,8 +6,6 @@ property tells them apart (K. Yorav, O. Grumberg, *Static Analysis for State-Spa
 Logics*, FMSD 25, 2004).
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 from typing import NamedTuple
 

@@ -6,8 +6,6 @@ cells*, such as who is down. So no more nodes are down than the budget allows, a
 while that node is up.
 """
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterable, Iterator, Sequence
 from dataclasses import replace
 from functools import reduce

@@ -8,8 +8,6 @@ links. Numbers that are compared or added are interleaved by significance, which
 Effort is counted in BDD nodes: a task that needs too many raises ``MemoryError``.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass

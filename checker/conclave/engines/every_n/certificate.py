@@ -8,8 +8,6 @@ An edited lemma may use the model's functions, Boolean connectives, ``=``, ``dis
 integer arithmetic, and ``select``, ``store`` and ``const`` on sets.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import replace

@@ -9,8 +9,6 @@ This module sees only arrays: a graph, the values of atoms, and fairness groups.
 model.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence
 from dataclasses import dataclass

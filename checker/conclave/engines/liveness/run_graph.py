@@ -9,8 +9,6 @@ A cycle of normalized states may stand for a run whose counters grow forever. Su
 ``check_growing`` decides them separately.
 """
 
-from __future__ import annotations
-
 import copy
 import time
 from collections.abc import Callable, Iterator, Mapping, Sequence

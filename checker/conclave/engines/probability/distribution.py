@@ -5,8 +5,6 @@ probability of not having arrived decays by the same factor in every state. The 
 arbitrarily distant quantiles can be computed.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Mapping
 from dataclasses import dataclass

@@ -5,8 +5,6 @@ An end component is a set of states and choices that is strongly connected and t
 probabilistic systems*, Stanford 1997).
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 

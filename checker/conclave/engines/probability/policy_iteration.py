@@ -4,8 +4,6 @@ The SCCs are solved in reverse topological order, each by policy iteration (R. H
 processes*, 1960). A policy is evaluated by state elimination over FLINT's rationals.
 """
 
-from __future__ import annotations
-
 import heapq
 from collections import defaultdict
 from collections.abc import Callable, Iterator, Mapping, Sequence

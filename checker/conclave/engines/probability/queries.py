@@ -8,8 +8,6 @@ equations unique. For costs, only those without cost are collapsed, and one with
 ``witness_run`` turns an optimal scheduler into a run that can be shown.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from functools import cached_property
 from itertools import pairwise

@@ -8,8 +8,6 @@ If no guess succeeds, the result is the fixpoint of rounding down. It is too sma
 step: adding that much to each state gives a vector that no Bellman update raises, hence an upper bound.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Callable
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Compiles optimized machine code in the background while a long search runs."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from conclave.base.thresholds import has_low_thresholds

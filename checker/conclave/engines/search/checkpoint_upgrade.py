@@ -5,8 +5,6 @@ search is repeated up to the depth of the checkpoint, which is rejected if a lev
 long, the states are accepted provided that the model's source is unchanged and sampled runs stay within them.
 """
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Sequence
 from functools import partial

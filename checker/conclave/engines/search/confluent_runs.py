@@ -1,7 +1,5 @@
 """Recovers the steps that a reduced search took without storing their states."""
 
-from __future__ import annotations
-
 import ctypes
 from collections.abc import Sequence
 from typing import TYPE_CHECKING

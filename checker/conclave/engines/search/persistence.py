@@ -1,7 +1,5 @@
 """Options with which a search survives running out of memory, a killed process or a lost machine."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from contextlib import ExitStack
 from dataclasses import dataclass, field, replace

@@ -7,8 +7,6 @@ A search cannot turn into another, so ``exploration.py`` advances a ``SearchDriv
 change between two time slices. A ``PersistentSearch`` is a driver that holds files or machines.
 """
 
-from __future__ import annotations
-
 from abc import ABC, abstractmethod
 from dataclasses import dataclass
 from enum import Enum

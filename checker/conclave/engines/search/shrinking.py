@@ -1,7 +1,5 @@
 """Shortens a counterexample that is not a shortest one, and replays it."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from typing import TYPE_CHECKING
 

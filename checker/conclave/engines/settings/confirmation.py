@@ -1,7 +1,5 @@
 """Z3's word on which settings the parts cover. It reads only faces, and shares no geometry with the cover."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 import z3

@@ -4,8 +4,6 @@ The loop takes the largest undecided piece, and chooses a setting in it. If no k
 the oracle. It then subtracts the part from the piece. Floats only rank pieces and parts, and estimate shares.
 """
 
-from __future__ import annotations
-
 import heapq
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import contextmanager

@@ -4,8 +4,6 @@ A limit on that time is one more parameter, the last. The longest time is the bo
 reaches and those that none does. If that border has too many faces, a single form above it may still be proved.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from fractions import Fraction

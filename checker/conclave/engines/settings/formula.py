@@ -1,7 +1,5 @@
 """Conditions on settings, and the search for a short one that separates two sets of polytopes."""
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections import Counter
 from collections.abc import Callable, Iterable, Sequence

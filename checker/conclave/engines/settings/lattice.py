@@ -5,8 +5,6 @@ In discrete time, all bounds on clocks are closed. At a whole setting, zones the
 where no step is enabled. So a cover neither searches there, nor claims anything.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from math import gcd
 

@@ -1,7 +1,5 @@
 """Conditions as an operator would write them."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from fractions import Fraction
 from math import gcd

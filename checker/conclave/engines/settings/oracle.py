@@ -1,7 +1,5 @@
 """What a cover asks of a search: to decide one setting, and with it a polytope of others."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 from enum import Enum

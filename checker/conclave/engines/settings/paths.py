@@ -4,8 +4,6 @@ The times of its steps must satisfy difference constraints. They can, unless a c
 or has the sum 0 and a strict constraint. Each such sum is a form, so the settings that allow the path are a polytope.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 from fractions import Fraction

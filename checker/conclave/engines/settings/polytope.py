@@ -4,8 +4,6 @@ A polytope keeps both its faces and the corners of its closure, and a cut update
 method. Points have homogeneous coordinates, so all numbers are integers.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from fractions import Fraction

@@ -1,7 +1,5 @@
 """Points, lines and planes through a cover: round settings, the room of a setting, and polygons to draw."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from fractions import Fraction
 from itertools import islice, product

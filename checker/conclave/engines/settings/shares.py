@@ -1,7 +1,5 @@
 """Estimates of volumes, in floats. No claim about a setting depends on them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from functools import reduce
 from operator import and_, or_

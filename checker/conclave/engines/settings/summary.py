@@ -1,7 +1,5 @@
 """What a cover has established, in a few inequalities that Z3 has confirmed."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass

@@ -6,8 +6,6 @@ comparison is semantic and relative to the invariant, so it is independent of ho
 constant, and whether faults are counted in a separate variable.
 """
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """The safety goal of the symbolic engines, and their result."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 

@@ -8,8 +8,6 @@ Latvala, A. Biere, K. Heljanko, T. Junttila, *Simple Bounded LTL Model Checking*
 A position is a state and the step taken from it. Each fact about a position gets one cached Boolean constant.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Hashable, Sequence
 from dataclasses import dataclass
 from itertools import combinations, count, product

@@ -4,8 +4,6 @@ A number in ``[low, high]`` is ``low`` plus an unsigned bit-vector, and a consta
 encoding needs no sign bits. The arithmetic functions take the bounds of their result as ``low`` and ``high``.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Any

@@ -1,7 +1,5 @@
 """The SMT-LIB 2 script of a certificate from any engine: writing it, parsing it, and checking it with cvc5."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from functools import wraps

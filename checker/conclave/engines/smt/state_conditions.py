@@ -4,8 +4,6 @@ In a well-typed state, every scalar is within its bounds, and every queue, bag a
 Initial states are described symbolically, except for the values that a model lists explicitly.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from itertools import combinations, pairwise
 from typing import Any

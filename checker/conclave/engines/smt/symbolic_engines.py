@@ -1,7 +1,5 @@
 """The entry point of the symbolic engines: runs one by name, within its limits."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import replace

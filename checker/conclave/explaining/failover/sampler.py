@@ -1,7 +1,5 @@
 """The interface of what takes the runs of an experiment."""
 
-from __future__ import annotations
-
 from abc import ABC, abstractmethod
 from collections.abc import Sequence
 from fractions import Fraction

@@ -1,7 +1,5 @@
 """What ``conclave failover`` needs of a subject: something that takes its runs."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from conclave.base.errors import UsageError

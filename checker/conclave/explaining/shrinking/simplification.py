@@ -3,8 +3,6 @@
 Each changed counterexample is confirmed again. Suites compare the runs of the engines, not these.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Callable, Collection, Iterator, Mapping
 from contextlib import ExitStack, contextmanager, suppress

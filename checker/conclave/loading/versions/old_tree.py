@@ -6,8 +6,6 @@ versions may import modules of the same names, and may do so at any time. So all
 for those of the old tree, and back. Conclave itself and installed libraries are never swapped.
 """
 
-from __future__ import annotations
-
 import inspect
 import os
 import re

@@ -4,8 +4,6 @@ Segments of a run that ended in an overflow are repeated in a model with large s
 guides the search for sizes; all that can depend on it is an *unknown*, or a bound that the verdict names.
 """
 
-from __future__ import annotations
-
 import re
 from bisect import bisect_left
 from collections.abc import Iterator, Sequence

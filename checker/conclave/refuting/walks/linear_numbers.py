@@ -4,8 +4,6 @@ A comparison answers for k = 0, and notes the first k for which its answer would
 Python takes the same path. Any operation whose result is not linear in k raises ``NotLinear``.
 """
 
-from __future__ import annotations
-
 import operator
 import sys
 from dataclasses import dataclass

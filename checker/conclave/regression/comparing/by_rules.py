@@ -9,8 +9,6 @@ which a search has found the rules to disagree.
 is open, and ``obstacle`` says why.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace

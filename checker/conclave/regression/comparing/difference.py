@@ -8,8 +8,6 @@ fit, the difference is unknown. Versions with durations that do the same are com
 ``VersionChange`` is the whole answer of ``conclave diff``, whichever method has found it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import AbstractContextManager, nullcontext
 from dataclasses import dataclass, field

@@ -4,8 +4,6 @@ That alone proves nothing: the other version may show the same by other steps. S
 version's runs has its observations, which the subset construction of ``trace_inclusion.py`` decides along that one run.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from functools import cached_property, lru_cache, partial

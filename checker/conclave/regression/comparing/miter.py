@@ -8,8 +8,6 @@ The old version may have further variables. Dropping them is then a bisimulation
 a split rule count as one rule, and ``split_fairness.py`` compares their fairness.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter, defaultdict
 from collections.abc import Hashable, Iterable, Iterator, Mapping, Sequence

@@ -8,8 +8,6 @@ by the set of successor classes, hashed as a sum of random numbers. The final pa
 collision cannot go unnoticed.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Iterable
 from dataclasses import dataclass

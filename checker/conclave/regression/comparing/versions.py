@@ -10,8 +10,6 @@ If a suite names another engine, saved runs or wider limits, its verdicts follow
 If a model with durations is too large for exact searches, single checks give the verdicts, and a proof follows.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress

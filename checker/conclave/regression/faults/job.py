@@ -3,8 +3,6 @@
 The states of actors and programs mean nothing in another process, so a job sends finished rows and no traces.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property, partial

@@ -4,8 +4,6 @@ A row has no fault of timing, or else an algorithm that relies on timing would f
 has such faults by default. So if a model survives them alone, each row that it survives is checked again with them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from contextlib import suppress
 from dataclasses import replace

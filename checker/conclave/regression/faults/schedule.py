@@ -7,8 +7,6 @@ they take turns (``base/scheduler.py``).
 A row of a program has two jobs: live runs, which find most violations within seconds, and a search for the proof.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable
 from contextlib import suppress

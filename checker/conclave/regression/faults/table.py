@@ -1,7 +1,5 @@
 """Turns trials into the rows and the notes of the table. A fault that was not tried is named, with the reason."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

@@ -8,8 +8,6 @@ The live runs of a program begin with a *sweep*, which injects the fault at each
 random. ``schedule.py`` gives the turns.
 """
 
-from __future__ import annotations
-
 import math
 from dataclasses import dataclass, field, replace
 from enum import Enum, auto

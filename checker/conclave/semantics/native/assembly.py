@@ -1,7 +1,5 @@
 """A minimal builder for textual LLVM IR, which is faster to write and parse than an object tree is to build."""
 
-from __future__ import annotations
-
 _RARE = ', !prof !{!"branch_weights", i32 1, i32 1000000}'
 """Branch weights that keep a block and its register spills off the hot path."""
 

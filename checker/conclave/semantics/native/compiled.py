@@ -8,8 +8,6 @@ A large system starts with unoptimized code, and a long search switches to code 
 Both yield the successors in the same order, so the switch changes no result.
 """
 
-from __future__ import annotations
-
 import ctypes
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager, nullcontext

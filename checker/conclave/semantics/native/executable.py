@@ -1,7 +1,5 @@
 """What a search and the analysis of its graph need of a model: machine code, and the meaning of its numbers."""
 
-from __future__ import annotations
-
 from abc import ABC, abstractmethod
 from collections.abc import Sequence
 from typing import TYPE_CHECKING

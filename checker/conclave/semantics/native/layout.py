@@ -1,7 +1,5 @@
 """The bit-packed representation of states: the word and bits in which each cell is stored."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any

@@ -5,8 +5,6 @@ that the step has already computed. It calls ``record`` to copy the state only i
 pending. All reachable states are thus observed without a second pass.
 """
 
-from __future__ import annotations
-
 import ctypes
 from collections import defaultdict
 from collections.abc import Iterator, Sequence

@@ -5,8 +5,6 @@ highest set bit gives the length, and a pop is one shift. A *long* queue is a le
 unused slots set to 0.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 from functools import cached_property

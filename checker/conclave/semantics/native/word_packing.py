@@ -5,8 +5,6 @@ are therefore merged greedily, by the Jaccard similarity of the sets of steps th
 word. First-fit packing then fills the gaps.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 from functools import cached_property

@@ -5,8 +5,6 @@ supply different runtimes, so the class that is checked is the class that runs. 
 protocol.
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Iterable, Iterator, Mapping, Sequence
 from typing import Any, ClassVar, Protocol
 

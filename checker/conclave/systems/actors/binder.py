@@ -1,7 +1,5 @@
 """``Binder``: the parts of which a bound model of actors is made. Programs and their live runs have others."""
 
-from __future__ import annotations
-
 import inspect
 from collections.abc import Mapping, Sequence
 from dataclasses import replace

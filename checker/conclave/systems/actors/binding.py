@@ -1,7 +1,5 @@
 """Binds a model class of actors to parameters, with tables of sufficient size."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Callable, Mapping
 from contextlib import suppress

@@ -6,8 +6,6 @@ timelock (``timelock.py``) and for hidden state (``audit.py``). If time runs out
 "unknown". Only engines that can call back into Python are accepted; solvers and clusters cannot.
 """
 
-from __future__ import annotations
-
 import signal
 import threading
 import time

@@ -1,7 +1,5 @@
 """Rejects actor code that never runs: coroutines that are not awaited, and handlers that are misspelled or missing."""
 
-from __future__ import annotations
-
 import ast
 import inspect
 import sys

@@ -1,7 +1,5 @@
 """Notices the coroutines that a step creates and never awaits."""
 
-from __future__ import annotations
-
 import re
 import sys
 import warnings

@@ -3,8 +3,6 @@
 Without a time limit, each phase ends by counted work (``base/work.py``).
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import replace
 from typing import Any, cast

@@ -7,8 +7,6 @@ greenlet. Such code is rewritten to keep its pending values in variables (``rewr
 value, ``UnreadableState`` is raised, since a search would take different states for equal.
 """
 
-from __future__ import annotations
-
 import ast
 import dis
 import gc

@@ -4,8 +4,6 @@ Actors are never copied. A state is restored by replaying the moves that first r
 determinism. This module knows nothing about other actors, links or engines.
 """
 
-from __future__ import annotations
-
 import ast
 import re
 import sys

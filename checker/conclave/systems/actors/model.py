@@ -4,8 +4,6 @@
 an actor class cannot give a name that occurs here to a parameter or a property.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any, ClassVar
 

@@ -1,7 +1,5 @@
 """The types of a model of actors: numbers that reports show as the states, messages and timers they stand for."""
 
-from __future__ import annotations
-
 from conclave.language.tables import NumberedType
 from conclave.systems.actors.formatting import format_message
 from conclave.systems.actors.numbering import LookupKind

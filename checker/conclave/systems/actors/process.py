@@ -7,8 +7,6 @@ messages, timers and choices, from which ``local.py`` makes an outcome. ``host.p
 network.
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Hashable, Mapping, Sequence
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Replays reported runs on live actors, to confirm them or to step through them in a debugger."""
 
-from __future__ import annotations
-
 import inspect
 import sys
 import traceback

@@ -5,8 +5,6 @@ Python hides the value stack of a frame: the iterator of a ``for``, the manager 
 Handlers, ``finally`` blocks and finalizers get a guard, so that a process that is thrown away runs no more code.
 """
 
-from __future__ import annotations
-
 import ast
 import re
 import sys

@@ -1,7 +1,5 @@
 """Calls an actor's handlers and drives its ``run``. The checker and the network host share this code."""
 
-from __future__ import annotations
-
 import threading
 from abc import ABC, abstractmethod
 from collections.abc import Coroutine, Generator, Hashable, Sequence

@@ -3,8 +3,6 @@
 This tells the user about behavior that tables cannot represent. It is no defense against hostile code.
 """
 
-from __future__ import annotations
-
 import _random
 import builtins
 import ctypes

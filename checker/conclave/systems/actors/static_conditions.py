@@ -1,7 +1,5 @@
 """Constant evaluation of conditions in an actor's source, from parameters, constants and disabled faults."""
 
-from __future__ import annotations
-
 import ast
 import sys
 from collections import defaultdict

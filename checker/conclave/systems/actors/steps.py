@@ -1,7 +1,5 @@
 """Finds the move of an actor behind a step of the model."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from conclave.language.classes.bound_rules import Rule

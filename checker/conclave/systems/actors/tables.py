@@ -6,8 +6,6 @@ successor, the timers and the messages into a row of bit fields. Views and predi
 step that does not fit the present ``TableShape`` raises ``Overflow``, so no number is ever truncated.
 """
 
-from __future__ import annotations
-
 import math
 from collections import defaultdict
 from collections.abc import Callable, Sequence

@@ -5,8 +5,6 @@ If choices may be rare, an SCC that only a choice leaves counts, too.
 The local steps alone rule a timelock out for most systems, so that graph is rarely built.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Hashable, Iterator, Sequence
 from dataclasses import replace

@@ -3,8 +3,6 @@
 They follow the rules of ``model.py`` with the most common faults. No verdict depends on them.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Hashable, Iterator, Sequence
 from functools import singledispatch

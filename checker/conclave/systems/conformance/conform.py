@@ -6,8 +6,6 @@ state that the model lacks. ``lockstep.py`` executes each run, and a failing one
 testing, not proof: the result says how much of the model was covered.
 """
 
-from __future__ import annotations
-
 from collections import Counter, deque
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass

@@ -7,8 +7,6 @@ the model and mirrors the model's links, so that the system receives its own obj
 ``Difference``.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager

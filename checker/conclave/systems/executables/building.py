@@ -1,7 +1,5 @@
 """Runs the command that builds an executable node."""
 
-from __future__ import annotations
-
 import os
 import select
 

@@ -1,7 +1,5 @@
 """One configuration of executable nodes: how a node is launched, and what its event ``start`` says."""
 
-from __future__ import annotations
-
 import inspect
 import os
 import shlex

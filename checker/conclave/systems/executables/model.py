@@ -3,8 +3,6 @@
 It has no rules of its own. Live runs and the search each bind it with a mix-in that says how time passes.
 """
 
-from __future__ import annotations
-
 from conclave.language.params import Param
 from conclave.language.rules import invariant
 from conclave.systems.actors.model import ActorSystem

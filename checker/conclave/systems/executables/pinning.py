@@ -1,7 +1,5 @@
 """Keeps Conclave and its nodes on one core while they take turns. Waking another core costs more than most events."""
 
-from __future__ import annotations
-
 import os
 import sys
 from collections.abc import Iterator

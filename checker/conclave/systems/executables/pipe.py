@@ -4,8 +4,6 @@ No call blocks: one loop writes events, reads replies and drains standard error,
 node cannot stall Conclave by logging or by not reading, and the loop polls the deadlines while it waits.
 """
 
-from __future__ import annotations
-
 import errno
 import os
 import select

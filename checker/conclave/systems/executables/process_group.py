@@ -5,8 +5,6 @@ However this process ends, the guard then reads the end of its input, and kills 
 so the command is never unguarded. A child that leaves the group, as a daemon does, is out of reach.
 """
 
-from __future__ import annotations
-
 import os
 import signal
 import weakref

@@ -3,8 +3,6 @@
 Messages, disks and states are kept as canonical JSON text, so they can be hashed, compared and sent as they are.
 """
 
-from __future__ import annotations
-
 import json
 import math
 from collections.abc import Mapping, Sequence

@@ -1,7 +1,5 @@
 """What the nodes write to standard error in a run. Each life is repeated on a new process, one event at a time."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from contextlib import closing, suppress
 

@@ -4,8 +4,6 @@ A configuration is bound for live runs at first, and the classes whose names beg
 Start with ``LiveChecker.check``.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import AbstractContextManager, closing, nullcontext, suppress
 from dataclasses import replace

@@ -5,8 +5,6 @@ A counterexample leaves out the ticks, and folds routine entries as the timeline
 ``LiveStory`` and ``SearchStory`` say how to read the steps of a live run, and of one that a search has found.
 """
 
-from __future__ import annotations
-
 from abc import ABC, abstractmethod
 from collections.abc import Hashable, Iterator, Sequence
 from dataclasses import replace

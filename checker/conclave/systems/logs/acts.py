@@ -3,8 +3,6 @@
 ``rules.py`` checks acts against the rules of the protocol; ``elections.py`` lists the failed elections.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from enum import Enum

@@ -4,8 +4,6 @@ If a shipped model has no such run, the model or the parser may be incomplete. T
 breaks a rule of ``rules.py``. With the user's own steps or model, an unexplained line is a violation.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property

@@ -14,8 +14,6 @@ without timestamps, prefixes, colors or JSON wrappers. A new format needs:
 7. ``routine``: the lines that a member repeats while nothing changes. Most such lines are left out (``routine.py``).
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Collection, Hashable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field

@@ -5,8 +5,6 @@ event matches may proceed; the earliest is tried first. If an event matches seve
 most ``WINDOW`` events. Older choices are final, so time is linear in the length of the logs.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass

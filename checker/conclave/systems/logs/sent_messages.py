@@ -4,8 +4,6 @@ Such a message may arrive at any later time. No step takes a message away from a
 backtrack over the interleaving. Messages are indexed by the fields that events mention.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from itertools import islice

@@ -4,8 +4,6 @@ A state is restored by repeating the moves that first reached it, in fresh modul
 that has just entered a state is kept for the first step from there.
 """
 
-from __future__ import annotations
-
 import gc
 import inspect
 import math

@@ -8,8 +8,6 @@ Only the search can say "holds". A live run decides a property only after it has
 (``_Verdicts.confirm``). What holds up to a last tick waits for the long runs, which may refute it beyond that tick.
 """
 
-from __future__ import annotations
-
 import math
 import threading
 import time

@@ -1,7 +1,5 @@
 """The process of the party that holds the shared directory. Each of its steps is one call of one program."""
 
-from __future__ import annotations
-
 import errno
 import os
 import posixpath

@@ -1,7 +1,5 @@
 """Formats the packets and the state of a program."""
 
-from __future__ import annotations
-
 import linecache
 import os
 import re

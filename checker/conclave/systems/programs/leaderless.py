@@ -1,7 +1,5 @@
 """The model of programs whose class has ``leader_within``: it counts the ticks without a leader and without a fault."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING, Any
 
 from conclave.language.classes.overriding import override

@@ -1,7 +1,5 @@
 """``self.locals``: the variables of the program's functions that have not returned."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping
 from types import CoroutineType, FrameType
 from typing import Any

@@ -1,7 +1,5 @@
 """Random runs of programs: those of actors, with a stopwatch for each process, and with connections."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from itertools import permutations
 from random import Random

@@ -3,8 +3,6 @@
 An edge gets a dummy vertex in each layer that it crosses, and one of these holds its label, so nothing overlaps.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 from itertools import pairwise

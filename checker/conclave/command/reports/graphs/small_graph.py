@@ -6,8 +6,6 @@ key, by default those with the same leaders. Such a quotient is an overview: it 
 functions at the end write GraphML, DOT and Aldebaran.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from itertools import islice

@@ -5,8 +5,6 @@ enabled steps and the verdicts as JSON. The interpreter is slow, so ``look_ahead
 time or its number of states is used up. It says how far it came, so that "not found" is not taken for "unreachable".
 """
 
-from __future__ import annotations
-
 import re
 import time
 from collections.abc import Callable, Sequence

@@ -4,8 +4,6 @@ Each configuration has one test case per property and one for its sizes and rule
 One skipped test case counts all that was not checked.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import TYPE_CHECKING
 

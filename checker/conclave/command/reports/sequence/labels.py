@@ -4,8 +4,6 @@ A message label goes below the arrowhead if possible, then elsewhere along the a
 fits, the caller must enlarge the row.
 """
 
-from __future__ import annotations
-
 import textwrap
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence

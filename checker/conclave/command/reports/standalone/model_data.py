@@ -6,8 +6,6 @@ state into values, and the words for rules and steps. Its keys are read by the s
 by ``values.js``, so a new kind of type needs a case both there and in ``type_json``.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from itertools import islice, product
 from typing import Any

@@ -6,8 +6,6 @@ lists the parts of a model, and ``state_of`` turns chosen facts into a state for
 ``narrowing.py`` chooses the facts one at a time.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from functools import cached_property

@@ -11,8 +11,6 @@
 The basic scopes have only what the usual argument about votes needs. In the others, much is true that does not help.
 """
 
-from __future__ import annotations
-
 from abc import ABC, abstractmethod
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass

@@ -4,8 +4,6 @@ Unlike runs of the model, they reorder all messages and ignore bounds, as a proo
 states cannot be proved.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from contextlib import suppress

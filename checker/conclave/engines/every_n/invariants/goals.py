@@ -1,7 +1,5 @@
 """Translates the properties and lemmas of a model to universally quantified formulas."""
 
-from __future__ import annotations
-
 import inspect
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace

@@ -7,8 +7,6 @@ each lemma, guard and violation is asserted once under an activation literal.
 The answers only guide a proof, or explain why it fails. What holds in a small instance is proved again for every n.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import product
 from math import prod

@@ -8,8 +8,6 @@ A measure with ``lowered_by`` also uses the strong fairness of that rule. Once t
 stopped falling, the rule is no longer taken by a node whose measure is true. So it is eventually disabled for them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from copy import copy
 from dataclasses import dataclass, replace

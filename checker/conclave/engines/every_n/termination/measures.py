@@ -1,7 +1,5 @@
 """The components of the ranking function as formulas: the remaining faults first, then the model's measures."""
 
-from __future__ import annotations
-
 import inspect
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, replace

@@ -8,8 +8,6 @@ timers, have a translation of their own (``_INTRINSICS``), and builtins have ``B
 ``ever`` and ``counted`` are for lemmas. They return the contents of ghost variables (``history.py``, ``tallies.py``).
 """
 
-from __future__ import annotations
-
 from collections import namedtuple
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace

@@ -4,8 +4,6 @@ Each of those functions takes an ``Evaluator`` as ``ctx``, and calls it back for
 ``translator.py`` completes the class with the table of these functions.
 """
 
-from __future__ import annotations
-
 from abc import ABC, abstractmethod
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager

@@ -8,8 +8,6 @@ This module keeps Python's order of evaluation: an operand of ``and``, ``or`` or
 condition that Python reaches it. What operators do with values is in ``operators.py``.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from enum import Enum
 from functools import partial, reduce

@@ -4,8 +4,6 @@ A clause over known values is unrolled. One over a collection of unknown size is
 element, and ``Source.at`` gives the result for any other element by substitution. Start with ``cases_of_reduction``.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, replace

@@ -8,8 +8,6 @@ A bound such as ``n // 2 + 1`` is computed by running its expression on a ``_Sym
 operators that mean the same in Python and in SMT, so any other expression counts as unknown and is never mistranslated.
 """
 
-from __future__ import annotations
-
 import operator
 from collections.abc import Callable
 from contextlib import suppress

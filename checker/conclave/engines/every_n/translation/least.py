@@ -3,8 +3,6 @@
 With an unknown number of elements, that element is a havoc value which the guard determines.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 from typing import Any, Literal

@@ -9,8 +9,6 @@ A local that is carried from one iteration to the next is *havocked*: it gets an
 over-approximates the loop. With ``break`` or ``return``, the last iteration is a havoc value that the guard determines.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import partial

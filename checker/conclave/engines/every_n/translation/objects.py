@@ -1,7 +1,5 @@
 """Translates the creation and inspection of dataclasses and named tuples, including the tests of ``match``."""
 
-from __future__ import annotations
-
 import inspect
 from collections.abc import Mapping, Sequence
 from dataclasses import replace

@@ -4,8 +4,6 @@ Dataclasses, named tuples, tuples and their unions are stored as records too, in
 Operations see them as a list of ``Alternative`` objects, one per class, and ``parts_of`` packs them again.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from enum import Enum

@@ -8,8 +8,6 @@ A comprehension is not built. A filter becomes the membership test of a ``Symbol
 become such a test or an ``Image`` of their source. Start with the table ``REDUCTIONS`` at the end.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 from functools import partial

@@ -4,8 +4,6 @@ A node is an integer from 0 to n - 1, so arithmetic on nodes means what it does 
 all others. Its distance from them is unspecified, so that it never provably equals a computed number.
 """
 
-from __future__ import annotations
-
 import re
 import sys
 from collections.abc import Mapping, Sequence

@@ -1,7 +1,5 @@
 """Translates statements other than loops."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import z3

@@ -5,8 +5,6 @@ construction, so a step may assume what follows from it. That the number equals 
 it is false if a node can be counted twice.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property

@@ -1,7 +1,5 @@
 """The structure of Z3's terms as Python objects. Formulas are traversed often, and each call into Z3 is slow."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 

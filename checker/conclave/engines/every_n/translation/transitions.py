@@ -9,8 +9,6 @@ express is arbitrary. That is sound for showing that all steps preserve a formul
 needs the opposite, for which there is ``narrow_guard``.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace

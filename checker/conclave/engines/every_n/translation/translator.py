@@ -4,8 +4,6 @@
 functions in that table take the translator as ``ctx``.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Translates the one ``while`` loop that means "the first element such that": a walk round a ring."""
 
-from __future__ import annotations
-
 from conclave.engines.every_n.translation.evaluator import Evaluator
 from conclave.engines.every_n.translation.symbolic_values import Untranslatable
 from conclave.semantics.frontend import core

@@ -1,7 +1,5 @@
 """Formulas as graphs of plain Python objects, because they are evaluated often and calls into Z3 are slow."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from enum import Enum, auto

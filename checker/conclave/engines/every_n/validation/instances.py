@@ -8,8 +8,6 @@ Havoc values are found by backtracking, without a solver. A formula asks an orac
 chosen yet, ``is_satisfiable`` tries every candidate and evaluates the formula again.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from functools import cache

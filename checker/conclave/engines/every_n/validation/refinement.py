@@ -9,8 +9,6 @@ Each check lists the ways in which the two sides could differ (``_Difference``),
 Start with ``check_rule``.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass

@@ -4,8 +4,6 @@ Z3 compares them with the compiled model for some numbers of nodes, in all well-
 on sampled states of the smallest instances, and of any instance for which Z3 is inconclusive.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Sequence
 from dataclasses import replace
 from functools import cached_property, partial

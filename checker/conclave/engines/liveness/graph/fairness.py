@@ -1,7 +1,5 @@
 """Weak and strong fairness constraints on groups of transition labels."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """Unweighted shortest paths, by breadth-first search from several sources."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 import numpy as np

@@ -1,7 +1,5 @@
 """Parses the step names in formulas: ``crash``, ``crash(i=0)``, ``on_vote(i=1) or on_vote(i=2)``."""
 
-from __future__ import annotations
-
 import difflib
 import re
 from collections.abc import Collection, Sequence

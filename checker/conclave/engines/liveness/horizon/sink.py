@@ -3,8 +3,6 @@
 These steps thus stay enabled for the purpose of fairness: a run that starves one does not count as fair.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 

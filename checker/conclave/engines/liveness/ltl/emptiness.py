@@ -8,8 +8,6 @@ This is Streett emptiness: E. A. Emerson, C.-L. Lei, *Modalities for model check
 Lichtenstein, A. Pnueli, *Checking that finite state concurrent programs satisfy their linear specification*, POPL 1985.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 import numpy as np

@@ -4,8 +4,6 @@ This module uses neither SCCs nor automata, and only looks up single transitions
 traces that the reference interpreter has replayed.
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Sequence
 from dataclasses import dataclass
 

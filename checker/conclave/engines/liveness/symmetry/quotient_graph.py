@@ -5,8 +5,6 @@ violations have a common shape, with fairness tracked through permutations (``sy
 formulas need the full graph, unless only runs into the sink can violate them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any

@@ -19,8 +19,6 @@ See E. A. Emerson, A. P. Sistla, *Utilizing symmetry when model checking under f
 1997.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass
 from itertools import pairwise

@@ -1,7 +1,5 @@
 """What the searches on disk and on a cluster share: their base class, and their progress at the start of a level."""
 
-from __future__ import annotations
-
 from abc import abstractmethod
 from dataclasses import dataclass, field
 from typing import Any

@@ -4,8 +4,6 @@ Dictionaries and buckets grow. To save memory or when IDs overflow, the states m
 layout.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Generator
 from typing import Protocol

@@ -8,8 +8,6 @@ pay off. Long maintenance is a generator, so that it can stop at the end of a ti
 No parent is stored with a state. ``path`` finds it by expanding again the few states that may have reached it.
 """
 
-from __future__ import annotations
-
 import ctypes
 import sys
 import time

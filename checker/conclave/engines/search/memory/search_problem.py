@@ -1,7 +1,5 @@
 """The input of a search: native step and check functions, and the initial states."""
 
-from __future__ import annotations
-
 import hashlib
 from dataclasses import dataclass, fields, replace
 from typing import TYPE_CHECKING

@@ -6,8 +6,6 @@ better kept apart: they then need few rows, at the cost of some root bits. The 6
 the states still to be found.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 from functools import cached_property

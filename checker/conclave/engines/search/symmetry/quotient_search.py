@@ -3,8 +3,6 @@
 Results are reported for the unreduced model: counts are weighted by orbit size, and paths consist of concrete states.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 import numpy as np

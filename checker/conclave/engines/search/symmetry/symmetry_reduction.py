@@ -5,8 +5,6 @@ work so far, and is repeated if the search lasts. Each search proves its own sym
 All this happens at milestones, and seconds are nominal (``base/work.py``), so every machine restarts at the same point.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import replace
 from functools import cached_property

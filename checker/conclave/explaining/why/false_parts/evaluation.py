@@ -4,8 +4,6 @@ It reads Python's syntax, not the core language, since it quotes the source and 
 No call is made twice, so local lists and iterators behave as they do in Python.
 """
 
-from __future__ import annotations
-
 import ast
 import inspect
 import operator

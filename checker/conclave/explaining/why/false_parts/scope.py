@@ -1,7 +1,5 @@
 """The variables of one call, in which Python executes pieces of a function and notes the values that they read."""
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Callable
 from copy import deepcopy

@@ -4,8 +4,6 @@ Locals live in stack slots, which LLVM promotes to registers. Numba is not used 
 of a second to every start, while loading compiled kernels takes milliseconds.
 """
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass

@@ -4,8 +4,6 @@ Optimization takes seconds and does not help small searches. The first search on
 unoptimized code. If it runs long enough, a background process optimizes the kernels and the search switches to them.
 """
 
-from __future__ import annotations
-
 import ctypes
 import hashlib
 import time

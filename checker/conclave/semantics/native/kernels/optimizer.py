@@ -1,7 +1,5 @@
 """Optimizes the kernels in one background process per machine, while searches use unoptimized code."""
 
-from __future__ import annotations
-
 import fcntl
 import os
 import threading

@@ -1,7 +1,5 @@
 """The compilation target."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from functools import cache
 from typing import Any

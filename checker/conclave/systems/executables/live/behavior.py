@@ -5,8 +5,6 @@ asked for ``advance``, the step also takes the time since its last one. Most of 
 steps: ``next_wake`` sends them to all nodes in lockstep, until one replies with something new or another event is due.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Hashable, Iterator, Sequence
 from contextlib import contextmanager, suppress

@@ -1,7 +1,5 @@
 """Binds the model of executable nodes for live runs. That starts no process."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Any

@@ -4,8 +4,6 @@ On a busy machine, a runtime such as Go's may preempt a thread, so that one life
 Random runs prove nothing, and each violation is repeated on new processes, so they can drop such a run and go on.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from conclave.base.numerals import plural

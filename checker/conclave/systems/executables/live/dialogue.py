@@ -5,8 +5,6 @@ is not, the process repeats the events that lead there. That also tests whether 
 After a rare deviation, the tree is given up, since either of the two replies may be the odd one.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from contextlib import closing, contextmanager
 from typing import NamedTuple, NoReturn

@@ -4,8 +4,6 @@ Each message has the time at which it is due, and each local state the times at 
 the next of these. The model is only ever interpreted, so its methods ask ``NodeBehavior`` directly.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from functools import wraps
 from typing import TYPE_CHECKING, Any, ClassVar, cast

@@ -1,7 +1,5 @@
 """The quick way to take a step of executable nodes, on plain lists; see ``programs/live/events.py``."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING, Any
 
 from conclave.language.model import State

@@ -4,8 +4,6 @@ A draw is a hash of the life's seed, the time, and what is drawn. So a step depe
 what a shrunk run keeps of a longer one keeps its latencies and timeouts.
 """
 
-from __future__ import annotations
-
 import json
 import math
 from collections.abc import Hashable, Mapping

@@ -4,8 +4,6 @@ Their nodes start at different moments, as real ones do: nodes whose clocks tick
 more often. The model has no such start, so a run that is to be replayed does without it.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import ExitStack

@@ -3,8 +3,6 @@
 The slices of a *round* all begin with the knowledge of the earlier rounds, so none depends on another.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Generator, Iterator
 from contextlib import ExitStack

@@ -4,8 +4,6 @@ The steps of processes are those of ``NodeBehavior``. Faults and properties are 
 plain lists of an ``EventQueue``. Only the order of time is stated here a second time, and a replay tests it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from random import Random
 from typing import Any

@@ -7,8 +7,6 @@ A fault is *waiting* until it strikes, then *lasting* until its end is due, and 
 the next one. A stall is *armed* while its link has no message yet. ``_Stage`` says which of these the run waits for.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Hashable, Iterable, Sequence
 from dataclasses import dataclass

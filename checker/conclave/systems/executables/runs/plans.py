@@ -4,8 +4,6 @@ Faults at uniform times miss races. So a fault strikes at a *place*, which is a 
 many times since the previous fault. Its length is a share of the measured failover, or ends at an event.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Hashable, Iterator, Mapping, Sequence
 from enum import Enum, auto

@@ -4,8 +4,6 @@ A node may back off for long, so the run goes on without faults for much longer.
 counterexample, but each replay repeats it. No finite run proves that a node never recovers, so the verdict names it.
 """
 
-from __future__ import annotations
-
 from contextlib import closing
 from typing import Any
 

@@ -6,8 +6,6 @@ limit of ``leader_within``. Half of the other plans mutate that with the least m
 *outlasts* the patience of the nodes once.
 """
 
-from __future__ import annotations
-
 import gc
 from collections.abc import Callable, Iterator, Sequence
 from copy import deepcopy

@@ -1,7 +1,5 @@
 """The random runs of one check of executable nodes: it counts them, and shrinks those that violate a property."""
 
-from __future__ import annotations
-
 from collections.abc import Generator, Iterator, Sequence
 from contextlib import closing
 from copy import deepcopy

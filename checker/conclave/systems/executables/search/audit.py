@@ -4,8 +4,6 @@ The tables know each state by its first history. A *trial* replays another histo
 another ``seed`` or ``now``, and goes on with events whose replies the tables have. It is not a proof.
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Iterator, Sequence
 from itertools import combinations, count
 from typing import NamedTuple

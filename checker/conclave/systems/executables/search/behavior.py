@@ -5,8 +5,6 @@ step also shows the lengths of timers. If one needs a finer tick, or is the firs
 and the search begins again with the replies that are known.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Hashable, Sequence
 from typing import Any

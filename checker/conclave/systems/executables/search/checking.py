@@ -6,8 +6,6 @@ unless no timer has a length. The search in ticks often has far more states. It 
 and further ones only if a stall or a pause holds back several messages.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace

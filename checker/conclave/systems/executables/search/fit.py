@@ -7,8 +7,6 @@ A run in ticks has its times. Only the ages of its messages need a test, since t
 that wait behind a stall or a pause.
 """
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Hashable, Iterator, Mapping
 from contextlib import ExitStack, closing, suppress

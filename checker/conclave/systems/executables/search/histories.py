@@ -4,8 +4,6 @@ A node cannot be copied or restored. To learn what it does after a history, ``Hi
 again, followed by the new event, and so tests each time that the node repeats its replies.
 """
 
-from __future__ import annotations
-
 import weakref
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """The model of executable nodes for a search, without time or in ticks, and its binders."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any, ClassVar

@@ -1,7 +1,5 @@
 """Nodes and parties as processes of a search. They count milliseconds, and the model counts ticks, or nothing."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Hashable
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """Executable nodes that are bound for a search: each ``SubjectInterface`` in which they differ from actors."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from typing import TYPE_CHECKING, Any

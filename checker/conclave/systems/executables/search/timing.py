@@ -4,8 +4,6 @@ All deadlines are of the form "at least" or "at most". If ticks divide them all,
 allow is also possible at whole ticks (Henzinger, Manna and Pnueli, "What good are digital clocks?", 1992).
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Mapping
 from dataclasses import dataclass, field

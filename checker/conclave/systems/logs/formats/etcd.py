@@ -4,8 +4,6 @@ The patterns are those of its package ``raft``. A step is one call of ``raft.Ste
 logs grow between elections; the lines about votes show how up to date they are.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace

@@ -7,8 +7,6 @@ binding, so the election begins when the pre-vote is won.
 The line about a rejected vote has no term, so a wrong leader in it may pass for an earlier or a later leader.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections.abc import Hashable, Iterator, Sequence
 from dataclasses import dataclass, replace

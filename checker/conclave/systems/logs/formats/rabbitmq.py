@@ -7,8 +7,6 @@ A group is named after its queue: ``orders``, or ``tenant/orders`` in the virtua
 previous leader together with the new term; ``rabbitmq_acts.py`` decides whether a later line corrects that.
 """
 
-from __future__ import annotations
-
 import re
 from bisect import bisect_right
 from collections.abc import Iterator, Sequence

@@ -6,8 +6,6 @@ A sentinel may monitor several primaries, which share its epochs. Lines about vo
 one whose failover the candidate has started. Votes for a sentinel that fails over two at once are not checked.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterator, Sequence

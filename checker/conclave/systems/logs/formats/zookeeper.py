@@ -4,8 +4,6 @@ One thread of a server receives notifications, and another processes them later.
 is placed at the processing. Level INFO shows only who leads; the votes need level DEBUG.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace

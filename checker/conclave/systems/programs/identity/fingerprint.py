@@ -4,8 +4,6 @@ Objects are numbered in the order of a walk, so that addresses do not matter and
 is named by its ``id``; the journal lists what a process has changed in it.
 """
 
-from __future__ import annotations
-
 import _random
 import gc
 import hashlib

@@ -6,8 +6,6 @@ each move once. If a run needs another state of the tree, ``LiveBehavior.live`` 
 new process if it has to. The seed of an event stands for its choices; ``_move_for`` decodes it.
 """
 
-from __future__ import annotations
-
 import gc
 import math
 import sys

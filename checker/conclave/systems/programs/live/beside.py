@@ -3,8 +3,6 @@
 The process is forked: it has the libraries that the programs' starts have imported, and begins at once.
 """
 
-from __future__ import annotations
-
 import threading
 import time
 from contextlib import suppress

@@ -3,8 +3,6 @@
 Such a model is only ever interpreted. Its numbers would not fit into the keys of compiled tables.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Any, ClassVar

@@ -1,7 +1,5 @@
 """``Driving``: what differs between subjects in the choice and the length of their live runs."""
 
-from __future__ import annotations
-
 import math
 from typing import TYPE_CHECKING, ClassVar
 

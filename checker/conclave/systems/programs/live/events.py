@@ -4,8 +4,6 @@ Starts, arrivals, timeouts and ticks are nearly all steps. For these, the method
 without the interpreter, the checks of types, and the table of steps. So there is no second statement of the rules.
 """
 
-from __future__ import annotations
-
 from functools import cache, cached_property
 from typing import TYPE_CHECKING, Any, ClassVar
 

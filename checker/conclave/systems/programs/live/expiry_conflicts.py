@@ -4,8 +4,6 @@ Plain runs take the timeout first. If it comes a few requests later, a lease exp
 write. Random runs rarely hit that order together with the fault that leads to such a moment.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Hashable
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """What live runs need of the processes of a subject. Programs and executable nodes implement it."""
 
-from __future__ import annotations
-
 from abc import ABC, abstractmethod
 from contextlib import AbstractContextManager
 from typing import Any

@@ -4,8 +4,6 @@ Runs thus share the history of a process up to its first real difference, and ne
 leaves alone.
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable
 from dataclasses import dataclass, field
 

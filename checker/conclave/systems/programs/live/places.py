@@ -4,8 +4,6 @@ A place is a process, the calls in which one of its threads or tasks waits, and 
 the process, it also matters whether a request or a reply is in transit.
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Repeats a live run on new processes, with the interpreter taking every step."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from copy import deepcopy

@@ -6,8 +6,6 @@ way, after the queue is restored from the last checkpoint. Invariants are checke
 only on the leaders, after each change of these. Steps are recorded as ``Choice``, so that another run can follow them.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Iterator, Sequence
 from functools import cache

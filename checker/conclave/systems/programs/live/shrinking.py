@@ -4,8 +4,6 @@ A program cannot skip its heartbeats: time passes only when nothing is due. So t
 loosely, and the urgent steps that it lacks are filled in. Steps vanish with the fault or the time that caused them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 
 from conclave.base.shrinking import shrink_by_halving

@@ -6,8 +6,6 @@ shares count steps, not seconds. ``findings`` performs the drives, shrinks each 
 a ``Tally`` of what was covered. If the programs retune the world, only the present run begins again.
 """
 
-from __future__ import annotations
-
 import gc
 import math
 import time

@@ -4,8 +4,6 @@ With fixed weights, all runs are alike: a fault is spent early and ends soon. (A
 2012; S. Burckhardt et al., *A Randomized Scheduler with Probabilistic Guarantees of Finding Bugs*, ASPLOS 2010.)
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable
 from dataclasses import dataclass

@@ -7,8 +7,6 @@ leads, then just beyond the durations that the programs wait for or compare with
 request (``expiry_conflicts.py``) are run in both orders. ``coverage`` says what was tried, for the verdict.
 """
 
-from __future__ import annotations
-
 import math
 from collections import defaultdict
 from collections.abc import Callable, Hashable, Iterable, Iterator

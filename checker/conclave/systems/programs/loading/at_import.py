@@ -3,8 +3,6 @@
 Anything else makes each process import it for itself, which is right, but takes time at each start.
 """
 
-from __future__ import annotations
-
 import os
 import posixpath
 import random

@@ -7,8 +7,6 @@ Otherwise the checker's own Python imports the whole package, and from then on e
 a system without that guard, only the packages that the user calls ``harmless`` are imported.
 """
 
-from __future__ import annotations
-
 import ast
 import importlib
 import os

@@ -3,8 +3,6 @@
 It is executed from the sources of ``importlib``. What they get from C in Python, they get from the checker here.
 """
 
-from __future__ import annotations
-
 import _imp
 import importlib
 import os

@@ -1,7 +1,5 @@
 """Adjustments of kazoo, whose waits would make the tick a millisecond, and whose counters the states endless."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable
 from types import SimpleNamespace

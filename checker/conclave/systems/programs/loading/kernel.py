@@ -7,8 +7,6 @@ off again, so the same thread can write reports, and can go back to the caller o
 It guards against accidents, and is no defense against hostile code.
 """
 
-from __future__ import annotations
-
 import ctypes
 import errno
 import mmap

@@ -4,8 +4,6 @@ A module in Python that is not listed here is imported anew, on top of these. On
 names, and each of its functions is refused when it is called.
 """
 
-from __future__ import annotations
-
 import errno
 import marshal
 import os

@@ -1,7 +1,5 @@
 """The adjustment of ``logging``. A record has the time of day, so one is made only if the user's own code gets it."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Iterator
 from typing import Any

@@ -1,7 +1,5 @@
 """Adjustments of libraries that would make each start slow, the tick fine, or the time absolute, for no purpose."""
 
-from __future__ import annotations
-
 import importlib.metadata
 import os
 import sys

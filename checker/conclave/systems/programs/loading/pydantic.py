@@ -1,7 +1,5 @@
 """Adjustments of pydantic, whose compiled core knows the checker's ``datetime``, and not that of a program."""
 
-from __future__ import annotations
-
 import datetime
 from collections.abc import Callable
 from typing import Any

@@ -1,7 +1,5 @@
 """The versions of the libraries for which Conclave's adjustments are written. These reach into private names."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Sequence
 from types import ModuleType

@@ -4,8 +4,6 @@ A timestamp loses any mark on its way through ``int``, JSON or a store, so it is
 clock, in some unit, or a ``datetime``. The operators only show their operands here; Python applies them as usual.
 """
 
-from __future__ import annotations
-
 import ast
 import calendar
 from dataclasses import dataclass

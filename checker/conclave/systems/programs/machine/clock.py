@@ -8,8 +8,6 @@ The tick also divides each duration that the program's own code adds to a time o
 floats that this code gets are ``Seconds``.
 """
 
-from __future__ import annotations
-
 import math
 import operator
 import os

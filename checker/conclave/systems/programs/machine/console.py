@@ -1,7 +1,5 @@
 """The standard streams of a program. Output goes where the checker's does at that moment; nobody types."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Iterable
 from typing import Any, NoReturn

@@ -1,7 +1,5 @@
 """What the calls on files have in common: how arguments name a file, and what a descriptor stands for."""
 
-from __future__ import annotations
-
 import errno
 import operator
 import os

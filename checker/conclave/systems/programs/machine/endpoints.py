@@ -1,7 +1,5 @@
 """The kernel's record of one socket, and the kinds of addresses."""
 
-from __future__ import annotations
-
 import _socket
 from dataclasses import dataclass, field
 from typing import Any

@@ -4,8 +4,6 @@ Timers that are due in the same tick are really microseconds apart. Those that w
 order; among the others it is a choice. Another choice is whether they fire in the same round of the loop.
 """
 
-from __future__ import annotations
-
 import math
 from bisect import bisect_right, insort
 from types import SimpleNamespace

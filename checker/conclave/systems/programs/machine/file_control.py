@@ -1,7 +1,5 @@
 """The module ``fcntl`` of a program, and ``os.lockf``."""
 
-from __future__ import annotations
-
 import errno
 import fcntl
 import math

@@ -6,8 +6,6 @@ again with it. The order of a listing is not promised, so it is a choice: at eac
 once in the life of a process for the private directories that its own code lists.
 """
 
-from __future__ import annotations
-
 import posixpath
 import stat
 import sys

@@ -4,8 +4,6 @@ On the private volume, a change of a directory is durable at once, and the conte
 A call on the shared one is a message to a party, so that other processes may act before and after it.
 """
 
-from __future__ import annotations
-
 import inspect
 import os
 import posixpath

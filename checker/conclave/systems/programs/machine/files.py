@@ -3,8 +3,6 @@
 A call on the shared directory waits. So no expression here holds a value of its own while it makes one.
 """
 
-from __future__ import annotations
-
 import errno
 import os
 import posixpath

@@ -4,8 +4,6 @@ What a virtual function raises with ``raise`` is meant. Any other error of the u
 lacks, and so does a call that its signature rejects, or an attribute that only its real counterpart has.
 """
 
-from __future__ import annotations
-
 import dis
 import importlib
 import os

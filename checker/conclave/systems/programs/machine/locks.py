@@ -1,7 +1,5 @@
 """The advisory locks of one file, as flock(2) and fcntl(2) describe them. The two kinds do not see each other."""
 
-from __future__ import annotations
-
 import math
 from typing import NamedTuple
 

@@ -7,8 +7,6 @@ What Linux does in the background, repeating a request to connect or a lost segm
 whose outcomes are choices.
 """
 
-from __future__ import annotations
-
 import _socket
 import errno
 import math

@@ -5,8 +5,6 @@ number. The program's own code also tells it of the rounds of ``while`` loops.
 Annotations stay as they are, since libraries read their text.
 """
 
-from __future__ import annotations
-
 import ast
 from typing import Any
 

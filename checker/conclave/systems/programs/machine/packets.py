@@ -1,7 +1,5 @@
 """What programs and servers send each other, and the name of their timer."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, replace
 from enum import Enum
 from typing import Any

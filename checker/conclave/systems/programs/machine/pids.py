@@ -1,7 +1,5 @@
 """Whether a pid is in use. Nodes see those of others if they share a machine, and a directory that keeps the table."""
 
-from __future__ import annotations
-
 import errno
 import posixpath
 import re

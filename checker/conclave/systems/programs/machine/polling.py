@@ -5,8 +5,6 @@ They report in the order that Linux has, since that decides which callback of an
 ``network.py`` notifies each ``Epoll`` when something happens to a socket. ``SELECT`` holds the members of the module.
 """
 
-from __future__ import annotations
-
 import errno
 import operator
 from collections.abc import Iterable

@@ -5,8 +5,6 @@ A step sees no socket of another process. The world knows who ever binds each po
 packet arrives, ``Ports.sockets_at`` finds its socket, if that is open by then.
 """
 
-from __future__ import annotations
-
 import errno
 from _socket import SO_REUSEADDR
 

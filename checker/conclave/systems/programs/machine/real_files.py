@@ -1,7 +1,5 @@
 """What a volume has before any process writes: the usual directories, and real files, which are only ever read."""
 
-from __future__ import annotations
-
 import os
 import posixpath
 import stat

@@ -1,7 +1,5 @@
 """The resolver, and the forms in which a program gives and gets addresses. Every name has one: see ``hosts.py``."""
 
-from __future__ import annotations
-
 import _socket
 import operator
 import os

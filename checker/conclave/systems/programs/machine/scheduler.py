@@ -9,8 +9,6 @@ The virtual modules find their machine through ``current``. The functions after 
 code of programs.
 """
 
-from __future__ import annotations
-
 import math
 import os
 import re

@@ -5,8 +5,6 @@ seed of the process, so it is a choice. A process remembers each pair that it ha
 The sets ask ``in_order`` themselves, whoever reads them: see ``actors/observed_sets.py``.
 """
 
-from __future__ import annotations
-
 from itertools import combinations
 from types import FrameType
 from typing import Any

@@ -1,7 +1,5 @@
 """``setsockopt`` and ``getsockopt``, after socket(7), ip(7) and tcp(7). An option that is not listed is refused."""
 
-from __future__ import annotations
-
 import _socket
 import errno
 import operator

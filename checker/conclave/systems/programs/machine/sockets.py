@@ -6,8 +6,6 @@ Linux would. It holds only a descriptor and its own settings. The state of a con
 is ready. Writing never waits for room, since buffers are unlimited. ``SOCKET`` holds the members of the module.
 """
 
-from __future__ import annotations
-
 import _socket
 import errno
 import operator

@@ -1,7 +1,5 @@
 """Busy loops. A thread that comes back to the same state can only wait: for another thread, an event or the clock."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Hashable
 

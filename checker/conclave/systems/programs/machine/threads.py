@@ -6,8 +6,6 @@ it takes a lock and after it releases one. Switches that show nothing new are le
 those while a lock is held, unless the program tests locks. ``THREAD`` holds the members of the module.
 """
 
-from __future__ import annotations
-
 import _thread
 import sys
 import weakref

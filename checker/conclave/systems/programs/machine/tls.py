@@ -5,8 +5,6 @@ accepts any setting. It wraps a socket in a ``Socket``, or for asyncio two buffe
 program that needs the bytes of a certificate is refused. ``SSL`` holds the members that are replaced.
 """
 
-from __future__ import annotations
-
 import os
 import ssl
 from typing import Any

@@ -3,8 +3,6 @@
 Each trait is a choice or a function of the process, and is kept in ``Machine.traits``, which is part of the state.
 """
 
-from __future__ import annotations
-
 import hashlib
 import sys
 from typing import Any

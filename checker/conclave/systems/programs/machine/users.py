@@ -1,7 +1,5 @@
 """The modules ``pwd`` and ``grp`` of a program: besides root, there is only its own user."""
 
-from __future__ import annotations
-
 import grp
 import pwd
 from collections.abc import Sequence

@@ -4,8 +4,6 @@ Each process has one for itself, and the shared directory is another. Arguments 
 call can travel. Paths are absolute. The user is no root, and owns every file.
 """
 
-from __future__ import annotations
-
 import errno
 import os
 import posixpath

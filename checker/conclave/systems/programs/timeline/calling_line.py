@@ -1,7 +1,5 @@
 """Finds the program's own line on whose behalf a library sends something."""
 
-from __future__ import annotations
-
 import gc
 from collections.abc import Iterator, Sequence
 from itertools import takewhile

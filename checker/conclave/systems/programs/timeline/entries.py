@@ -4,8 +4,6 @@ A request and its reply are one entry, which stands where the server's order of 
 with the reply joins that entry, unless something that matters comes between them.
 """
 
-from __future__ import annotations
-
 import linecache
 import re
 import textwrap

@@ -1,7 +1,5 @@
 """The faults of a run, and the steps that end them, in plain words."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import NamedTuple
 

@@ -6,8 +6,6 @@ the trace to learn whether it arrives. The third pairs replies with their reques
 as one line.
 """
 
-from __future__ import annotations
-
 import weakref
 from collections import defaultdict
 from collections.abc import Sequence

@@ -3,8 +3,6 @@
 The processes are thrown away afterwards, so a search and live runs pay nothing for this.
 """
 
-from __future__ import annotations
-
 import linecache
 import re
 import sys

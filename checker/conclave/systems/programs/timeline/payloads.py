@@ -1,7 +1,5 @@
 """The words for the content of packets. Each is decoded by the protocol of its connection."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from datetime import UTC, datetime

@@ -1,7 +1,5 @@
 """The timeline of a run that the user builds by hand. It has one entry for each step, so that each choice shows."""
 
-from __future__ import annotations
-
 from conclave.explaining.why.arrows import MessageOutcome
 from conclave.language.model import Rule, RuleAction
 from conclave.language.steps import Step

@@ -1,7 +1,5 @@
 """Tells of a violation of programs in the words of its timeline: who leads, and which faults a replay needs."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 
