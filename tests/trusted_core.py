@@ -100,6 +100,7 @@ DOORS = {
         "describe_growth describe_largest describe_preparation with_advice", _WORDS
     ),
     "diagnosing/hints/lints.py": Door("lint_model reading_notes", _WORDS),
+    "diagnosing/hints/ranges.py": Door("range_hints", _WORDS),
     "diagnosing/hints/recovery.py": Door("recovery_notes", _WORDS),
     "diagnosing/hints/replaced_faults.py": Door("faults_without_super", _WORDS),
     "engines/counterexamples/wording.py": Door(

@@ -10,8 +10,8 @@ from conclave.deciding.evidence import Assumed, Evidence, only_runs
 from conclave.deciding.knowledge.assumptions import assumed_knowledge, assumed_omissions
 from conclave.deciding.knowledge.reachable_parties import assumed_reachable
 from conclave.deciding.timing.urgency import assumed_clocks, assumed_delays, assumed_urgency
+from conclave.diagnosing.hints.ranges import range_hints
 from conclave.language.data.lifted_bounds import first_gap, with_gap_limit
-from conclave.language.data.types import OutOfRange
 from conclave.language.formulas.formula import is_ctl, is_reachability_only
 from conclave.language.model import Model
 from conclave.language.timeouts.budget import has_timeouts
@@ -21,7 +21,6 @@ from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.assumptions import AssumptionKind
 from conclave.semantics.results.fairness import strong_fairness, strongly_fair_rules
 from conclave.semantics.results.limits import ROOM_FOR_DUPLICATES, chosen_among
-from conclave.semantics.results.verdict import Outcome, Run
 from conclave.semantics.traces.trace_text import join_with_and, join_with_or
 
 
@@ -61,7 +60,7 @@ def assumed_strong_fairness(check: Check) -> Iterator[Assumed]:
 
 def _hints(check: Check) -> list[str]:
     with extra("the hints on ranges and bounds"):
-        on_errors = (hint for hint in dict.fromkeys(_hints_on_errors(check.result)) if hint not in check.result.notes)
+        on_errors = (hint for hint in dict.fromkeys(range_hints(check.result)) if hint not in check.result.notes)
         return [*on_errors, *_hints_on_chosen_bounds(check)]
     return []
 
@@ -69,18 +68,6 @@ def _hints(check: Check) -> list[str]:
 def limits_duplicates(model: Model) -> bool:
     """Return whether a link may duplicate messages only while its given capacity has room."""
     return any(links.duplicates and not links.is_open and not links.is_monotonic for links in model.networks.values())
-
-
-def _hints_on_errors(result: Run) -> Iterator[str]:
-    """Say how to make room for a number that has left its ``Range``. The error itself has the position."""
-    for verdict in result.verdicts:
-        error = verdict.trace.fault if verdict.outcome is Outcome.MODEL_ERROR and verdict.trace is not None else None
-        if isinstance(error, OutOfRange) and Traits.of(result.model).has_editable_rules:
-            wider = f"Range({min(error.type.least, error.number)}, {max(error.type.most, error.number) + 1})"
-            yield (
-                f"{error.type} cannot hold {error.number}. If that value is intended, declare the number with at "
-                f"least {wider}; if it has no limit, declare it as int"
-            )
 
 
 def _hints_on_chosen_bounds(check: Check) -> Iterator[str]:
