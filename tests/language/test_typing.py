@@ -3,15 +3,18 @@
 from __future__ import annotations
 
 import bdb
+import importlib.util
 import re
 import subprocess
 import sys
 from pathlib import Path
 from types import FrameType
-from typing import Any
+from typing import Any, get_args
 
 import pytest
 
+from conclave.command.manual.pages import GROUPS
+from conclave.language import rules
 from conclave.language.properties import invariants_of
 from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.interpreter.interpreter import Interpreter
@@ -34,6 +37,48 @@ def test_a_strict_type_checker_accepts_a_model_and_finds_mistakes() -> None:
     marked = [k for k, line in enumerate(files[1].read_text().splitlines(), start=1) if "# mistake" in line]
     assert sorted({int(line) for line in lines}) == marked, found.stdout
     assert found.returncode == 1
+
+
+def test_the_type_of_fair_lists_what_is_accepted() -> None:
+    parts = [getattr(part, "__value__", part) for part in get_args(rules.Fair.__value__)]
+    assert {None, *(name for part in parts for name in get_args(part))} == set(rules._FAIRNESS_BY_NAME)
+
+
+def errors_of(checker: str, files: list[Path]) -> list[str]:
+    if importlib.util.find_spec(checker) is None:
+        pytest.skip(f"{checker} is not installed")
+    options = {
+        "mypy": ["--allow-untyped-defs", "--allow-untyped-calls", "--allow-incomplete-defs"],
+        "pyright": ["--pythonpath", sys.executable],
+    }
+    command = [sys.executable, "-m", checker, *options[checker], *map(str, files)]
+    folder = files[0].parent if checker == "pyright" else HERE.parent.parent  # where each looks for imports
+    done = subprocess.run(command, cwd=folder, capture_output=True, text=True, check=False)
+    assert done.returncode in (0, 1), done
+    return [line for line in done.stdout.splitlines() if " error: " in line]
+
+
+@pytest.mark.parametrize("checker", ["mypy", "pyright"])
+def test_the_models_of_the_guide_are_accepted(checker: str, tmp_path: Path) -> None:
+    top = HERE.parent.parent
+    for page in (top / "README.md", *(top / "docs" / f"{name}.md" for name in GROUPS["Guide"].split())):
+        for block in re.findall(r"^```python\n(.*?)^```$", page.read_text(), re.S | re.M):
+            if "from conclave" in block and re.search("^class ", block, re.M) and page.stem != "programs":
+                (tmp_path / f"block_{len([*tmp_path.iterdir()])}.py").write_text(block)
+                if named := re.match(r"# (\w+\.py)\n", block):  # a later block may import it, or replace it
+                    (tmp_path / named[1]).write_text(block)
+    files = sorted(tmp_path.glob("*.py"))
+    assert len(files) > 10
+    assert errors_of(checker, files) == []
+
+
+def test_pyright_finds_the_misspelt_literals() -> None:
+    file = HERE / "mistyped_model.py"
+    lines = file.read_text().splitlines()
+    start = next(k for k, line in enumerate(lines, start=1) if line.startswith("class Misspelt"))
+    found = {int(error.split(":")[1]) for error in errors_of("pyright", [file])}
+    marked = {k for k, line in enumerate(lines, start=1) if line.endswith("# mistake")}
+    assert [k for k in found ^ marked if k >= start] == []
 
 
 @pytest.mark.middle

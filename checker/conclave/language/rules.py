@@ -12,7 +12,7 @@ from contextvars import ContextVar
 from dataclasses import dataclass, field
 from enum import Enum
 from types import FunctionType
-from typing import Any, overload
+from typing import Any, Literal, overload
 
 from conclave.base.errors import Disabled, Position
 from conclave.language.classes.marks import INITIAL, INVARIANT, RULE_MARK, put_mark
@@ -26,6 +26,10 @@ class Fairness(Enum):
     NONE = "none"
     WEAK = "weak"
     STRONG = "strong"
+
+
+type _Weak = Literal["weak", "weak per rule", "weak per node", "weak per rule and node"]
+type Fair = _Weak | Literal["strong", "strong per rule", "strong per node", "strong per rule and node"] | None
 
 
 class FairnessGroup(Enum):
@@ -116,7 +120,7 @@ def rule[F: Callable[..., Any]](function: F, /) -> F: ...
 @overload
 def rule[F: Callable[..., Any]](
     *,
-    fair: object = "weak",
+    fair: Fair = "weak",
     by: object = FIRST_NODE,
     prompt: bool = False,
     may_hang: bool = False,
@@ -124,7 +128,7 @@ def rule[F: Callable[..., Any]](
 ) -> Callable[[F], F]: ...
 def rule(
     *bare: Any,
-    fair: object = "weak",
+    fair: Fair = "weak",
     by: object = FIRST_NODE,
     prompt: bool = False,
     may_hang: bool = False,
@@ -200,7 +204,7 @@ def receive[F: Callable[..., Any]](
     network: Any,
     *,
     at: Any = None,
-    fair: object = "weak",
+    fair: Fair = "weak",
     prompt: bool = False,
     may_hang: bool = False,
     **parameters: Any,

@@ -11,7 +11,18 @@ from enum import Enum, Flag
 from functools import lru_cache
 from itertools import combinations
 from types import UnionType
-from typing import TYPE_CHECKING, Annotated, Any, Literal, TypeVar, Union, cast, get_args, get_origin, overload
+from typing import (
+    TYPE_CHECKING,
+    Annotated,
+    Any,
+    Literal,
+    TypeVar,
+    Union,
+    cast,
+    get_args,
+    get_origin,
+    overload,
+)
 
 from conclave.base.annotations import alias_value, is_alias, show_annotation, signature_of, with_type_arguments
 from conclave.base.errors import ModelFault, ModelMistake, Position
@@ -40,6 +51,9 @@ from conclave.language.data.sizes import (
 )
 from conclave.language.data.values import RecordLiteral
 from conclave.language.diagnostics.source_positions import calling_model, current_position, mistake_here
+
+if TYPE_CHECKING:
+    from typing_extensions import TypeForm
 
 MAX_KEYS = 10_000
 """Maximum size of a map's key type or a set's element type."""
@@ -126,7 +140,8 @@ _EXAMPLES = {
     "Uniform": "Uniform(Range(6))",
 }
 
-type TypeSpec[T] = Domain[T] | type[T]
+type TypeSpec[T] = Domain[T] | TypeForm[T]
+"""mypy finds no ``T`` for a ``Literal`` in this union, so declarations have an overload with a bare ``TypeForm``."""
 
 
 def as_domain(spec: Any) -> Domain[Any]:
@@ -372,7 +387,11 @@ class OptionalOf(Domain[Any]):
         return types.OptionalType(self.of.resolve(known, model))
 
 
-def Optional[T](of: TypeSpec[T]) -> Domain[T | None]:
+@overload
+def Optional[T](of: TypeForm[T]) -> Domain[T | None]: ...
+@overload
+def Optional[T](of: TypeSpec[T]) -> Domain[T | None]: ...
+def Optional(of: Any) -> Domain[Any]:
     """None, or a value of the type ``of``.
 
     of: any type that is not optional already. ``Node | None`` means the same as ``Optional(Node)``.
@@ -386,7 +405,7 @@ def Optional[T](of: TypeSpec[T]) -> Domain[T | None]:
             when(self.vote[i] is None)
             self.vote[i] = j
     """
-    return cast("Domain[T | None]", OptionalOf(of))
+    return OptionalOf(of)
 
 
 class Record(Domain["Record"]):
@@ -550,7 +569,15 @@ class Map[K, V](Domain["Map[K, V]"]):
             self.trusts[i][j] = False
     """
 
-    def __init__(self, domain: TypeSpec[K], of: TypeSpec[V], initial: Any = None) -> None:
+    @overload
+    def __init__(self, domain: TypeForm[K], of: TypeForm[V], initial: Any = None) -> None: ...
+    @overload
+    def __init__(self, domain: TypeForm[K], of: TypeSpec[V], initial: Any = None) -> None: ...
+    @overload
+    def __init__(self, domain: TypeSpec[K], of: TypeForm[V], initial: Any = None) -> None: ...
+    @overload
+    def __init__(self, domain: TypeSpec[K], of: TypeSpec[V], initial: Any = None) -> None: ...
+    def __init__(self, domain: Any, of: Any, initial: Any = None) -> None:
         self.domain = finite_domain(domain, "the keys of a Map")
         self.of = as_domain(of)
         self.initial = initial
@@ -603,7 +630,11 @@ class Set[T](Domain["Set[T]"]):
             self.voters.add(i)
     """
 
-    def __init__(self, of: TypeSpec[T], initial: Any = None) -> None:
+    @overload
+    def __init__(self, of: TypeForm[T], initial: Any = None) -> None: ...
+    @overload
+    def __init__(self, of: TypeSpec[T], initial: Any = None) -> None: ...
+    def __init__(self, of: Any, initial: Any = None) -> None:
         self.of = as_domain(of)
         self.initial = initial
 
@@ -678,7 +709,11 @@ class Bag[T](Domain["Bag[T]"]):
             self.requests.add(i)
     """
 
-    def __init__(self, of: TypeSpec[T], *, most: Bound | None = None, initial: Any = None) -> None:
+    @overload
+    def __init__(self, of: TypeForm[T], *, most: Bound | None = None, initial: Any = None) -> None: ...
+    @overload
+    def __init__(self, of: TypeSpec[T], *, most: Bound | None = None, initial: Any = None) -> None: ...
+    def __init__(self, of: Any, *, most: Bound | None = None, initial: Any = None) -> None:
         self.of = as_domain(of)
         self.most = most
         self.initial = initial
@@ -725,7 +760,11 @@ class Fifo[T](Domain["Fifo[T]"]):
             self.waiting.append(i)
     """
 
-    def __init__(self, of: TypeSpec[T], *, capacity: Bound | None = None, initial: Any = None) -> None:
+    @overload
+    def __init__(self, of: TypeForm[T], *, capacity: Bound | None = None, initial: Any = None) -> None: ...
+    @overload
+    def __init__(self, of: TypeSpec[T], *, capacity: Bound | None = None, initial: Any = None) -> None: ...
+    def __init__(self, of: Any, *, capacity: Bound | None = None, initial: Any = None) -> None:
         self.of = as_domain(of)
         self.capacity = capacity
         self.initial = initial
@@ -802,7 +841,11 @@ def _without_instants(element: types.Type, container: str) -> types.Type:
     return element
 
 
-def Var[T](of: TypeSpec[T], initial: Any = None) -> T:
+@overload
+def Var[T](of: TypeForm[T], initial: Any = None) -> T: ...
+@overload
+def Var[T](of: TypeSpec[T], initial: Any = None) -> T: ...
+def Var(of: Any, initial: Any = None) -> Any:
     """Declare a variable of any type: ``round = Var(Range(8))``, ``leader = Var(Optional(Node))``.
 
     of: the type.
@@ -818,7 +861,7 @@ def Var[T](of: TypeSpec[T], initial: Any = None) -> T:
             when(self.tries_left > 0)
             self.tries_left -= 1
     """
-    return cast(T, Variable(of, initial))
+    return Variable(of, initial)
 
 
 class Initial:
@@ -894,7 +937,7 @@ class Uniform[T](Domain[T]):
             self.number[i] = face
     """
 
-    def __init__(self, of: TypeSpec[T]) -> None:
+    def __init__(self, of: TypeSpec[T] | TypeForm[Any]) -> None:
         self.of = as_domain(of)
 
     def resolve(self, known: Mapping[str, Any], model: Any) -> types.Type:

@@ -48,7 +48,7 @@ class Upgrades(Election):
     rollbacks = Param(0, "rollbacks of a node in a run", least=0)
     rollout = Param(Rollout.ANY_ORDER, "the order in which the nodes are replaced")
 
-    installed = Map(Election.Node, Release, initial="old")  # type: ignore[arg-type, var-annotated]
+    installed = Map(Election.Node, Release, initial="old")
     is_stopped = Map(Election.Node, Bool)
     upgrades_left = Var(Range(lambda m: max(m.upgrades, 0) + 1), initial=lambda m: max(m.upgrades, 0))
     rollbacks_left = Var(Range(lambda m: _single_rollbacks(m) + 1), initial=_single_rollbacks)

@@ -8,7 +8,7 @@ from conclave.base.annotations import signature_of
 from conclave.language.classes.marks import RULE_MARK
 from conclave.language.data.domains import Uniform
 from conclave.language.diagnostics.source_positions import current_position, mistake_here
-from conclave.language.rules import FIRST_NODE, rule
+from conclave.language.rules import FIRST_NODE, Fair, rule
 
 
 @overload
@@ -18,7 +18,7 @@ def timeout[F: Callable[..., Any]](
     *,
     after: Any = None,
     random: bool = False,
-    fair: object = "strong",
+    fair: Fair = "strong",
     by: object = FIRST_NODE,
     prompt: bool = False,
     may_hang: bool = False,
@@ -28,7 +28,7 @@ def timeout(
     *bare: Any,
     after: Any = None,
     random: bool = False,
-    fair: object = "strong",
+    fair: Fair = "strong",
     by: object = FIRST_NODE,
     prompt: bool = False,
     may_hang: bool = False,
