@@ -99,15 +99,14 @@ def test_a_harmless_clash_is_allowed(name, role):
         ("cut_link", "fault", {}, "is limited by cut_links"),
         ("pause", "rule", {"pauses": 1}, "which pauses=1 asks for"),
         ("stop_hanging", "rule", {"hangs": 1}, "which hangs=1 asks for"),
-        ("wake", "rule", {"crashes": 1, "restarts": 1}, "wake is a rule here"),
+        ("wake", "rule", {"crashes": 1, "restarts": 1}, "`wake` as a method .* is a rule here"),
         ("resume", "procedure", {}, "becomes a step itself"),
         ("has_link", "helper", {}, "which the environment calls"),
-        ("can_hear", "helper", {}, "a step calls can_hear"),
-        ("paused", "variable", {}, "replaces the variable Clocks.paused"),
-        ("party_cuts", "variable", {}, "party_cuts is a variable here"),
-        ("hang", "variable", {}, "hang is a rule, which something else"),
-        ("wake", "rule", {"crashes": 1, "restarts": 1}, "wake is a rule here"),
-        ("forget", "rule", {"crashes": 1}, "forget is a rule here"),
+        ("can_hear", "helper", {}, "`can_hear`, .* a step calls yours"),
+        ("paused", "variable", {}, "Election already has a variable `paused`"),
+        ("party_cuts", "variable", {}, "`party_cuts` as a parameter .* is a variable here"),
+        ("hang", "variable", {}, "Election already has a rule `hang`"),
+        ("forget", "rule", {"crashes": 1}, "`forget` as a method .* is a rule here"),
     ],
 )
 def test_a_refusal_has_the_line_and_the_remedy(name, role, faults, words):
@@ -141,7 +140,7 @@ def test_a_mix_in_after_the_base_is_not_dropped():
     [(ClientGo, "demotion", "scalar"), (Raft, "was_wished", "rule"), (Zookeeper, "names", "variable")],
 )
 def test_a_shipped_model_does_not_take_a_member_for_something_else(base, name, role):
-    with pytest.raises(ModelMistake, match=f"{name} is an? .* here, but {base.__name__}.{name} is used as"):
+    with pytest.raises(ModelMistake, match=f"{base.__name__} already has `{name}` as .*, but it is an? .* here"):
         derive(base, ROLES[role], name)()
 
 

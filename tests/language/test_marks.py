@@ -79,8 +79,8 @@ class Lively(Crashes):
 @pytest.mark.parametrize(
     ("make", "problem"),
     [
-        (lambda: type("M", (Base,), {"low": Var(Bool)}), "low is an invariant, which something else of that name"),
-        (lambda: type("M", (Base,), {"go": 5}), "go is a rule, which something else of that name hides"),
+        (lambda: type("M", (Base,), {"low": Var(Bool)}), "Base already has an invariant `low`"),
+        (lambda: type("M", (Base,), {"go": 5}), "Base already has a rule `go`"),
         (lambda: type("M", (Off,), {"go": method}), "go was a rule until a class set it to None"),
         (lambda: type("M", (Base,), {"p": property(Base.low)}), "p is an invariant and a property at once"),
         (lambda: type("M", (Base,), {"p": staticmethod(Base.low)}), "p is an invariant and a staticmethod at once"),

@@ -63,7 +63,7 @@ def test_the_remedies_end_the_refusal(base, name):
     arguments = ", ".join(list(inspect.signature(getattr(base, name)).parameters)[1:])
     method = f"    def {name}(self, {arguments}):\n        self.level[0] = 1\n"
     for loud in (method, f"    {name} = None"):
-        with pytest.raises(ModelMistake, match=f"{name} replaces the step") as refusal:
+        with pytest.raises(ModelMistake, match=f"already has a rule `{name}`") as refusal:
             reject_clashes(derive(base, TIMED + loud), FAULTS)
         assert refusal.value.position.line >= 5
     for quiet in (
@@ -93,7 +93,7 @@ def test_a_session_ends_whatever_forget_does(call):
 
 @pytest.mark.soundness
 def test_a_part_of_a_step_is_not_lost_either():
-    with pytest.raises(ModelMistake, match=r"Coordination\.end_session"):
+    with pytest.raises(ModelMistake, match="Coordination already has a method `end_session`"):
         derive(Coordination, ROLES["procedure"], "end_session")()
 
 

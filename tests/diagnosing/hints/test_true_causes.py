@@ -34,7 +34,7 @@ def test_a_variable_of_the_environment_is_declared_again(name):
         return warnings_of(load_class(HEAD + CLASH.format(name=name, declaration=declaration))())
 
     assert name in Election.declared_variables
-    with pytest.raises(ModelMistake, match=f"{name} replaces the variable"):
+    with pytest.raises(ModelMistake, match=f"already has a variable `{name}`"):
         warnings("Map(Node, Map(Node, bool))")
     assert not warnings("override(Map(Node, Map(Node, bool)))")
 
@@ -43,7 +43,7 @@ def test_a_variable_of_the_environment_is_declared_again(name):
 @pytest.mark.parametrize("values", ["Set(Node)", "bool"])
 def test_a_refusal_names_the_clash(name, values):
     cls = load_class(HEAD + CLASH.format(name=name, declaration=f"Map(Node, {values})"))
-    with pytest.raises(ModelMistake, match=f"{name} replaces the variable") as refusal:
+    with pytest.raises(ModelMistake, match=f"already has a variable `{name}`") as refusal:
         check(cls, crashes=1, partitions=1)
     assert refusal.value.position == cls.declared_variables[name].position
 
