@@ -4,6 +4,7 @@ All such work runs in ``extra``. What decides or limits a verdict must not, sinc
 """
 
 import os
+from bdb import BdbQuit
 from collections.abc import Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar
@@ -35,7 +36,7 @@ def extra(part: str, deadline: Deadline | None = None) -> Iterator[None]:
     """Abandon the block if it raises, and say in one line that a bug has cost ``part``.
 
     With a ``deadline``, also abandon it if it gives up, or does not end soon after that time.
-    Ctrl-C passes through. So does a failed replay or audit, which puts the verdicts in doubt.
+    Ctrl-C and quitting a debugger pass through. So does a failed replay or audit, which puts the verdicts in doubt.
     """
     seconds = None if deadline is None or deadline.seconds is None else deadline.seconds + _SLACK_SECONDS
     try:
@@ -45,7 +46,7 @@ def extra(part: str, deadline: Deadline | None = None) -> Iterator[None]:
         if deadline is None:
             raise
     except Exception as bug:
-        if os.environ.get(RAISE_BUGS) or _is_failed_cross_check(bug):
+        if os.environ.get(RAISE_BUGS) or isinstance(bug, BdbQuit) or _is_failed_cross_check(bug):
             raise
         _ask_for_report(part, bug)
 

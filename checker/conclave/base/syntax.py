@@ -21,6 +21,13 @@ def parse_statements(text: str, file: str) -> tuple[ast.AST, ...]:
     return tuple(nodes)
 
 
+def cache_typed_source() -> None:
+    """Let ``linecache`` find by file name what was typed into the REPL, which it keeps by code object."""
+    for (file, *_), entry in list(getattr(linecache, "_interactive_cache", {}).items()):
+        if file.startswith(("<python-input-", "<stdin-")):  # other names, such as <string>, are not unique
+            linecache.cache[file] = entry
+
+
 def statements_in(file: str, namespace: dict[str, Any] | None = None) -> tuple[ast.AST, ...]:
     """Return ``parse_statements`` of a file, or of an empty text if the file is unreadable or has become invalid."""
     try:

@@ -62,6 +62,7 @@ def library_call[**P, T](function: Callable[P, T]) -> Callable[P, T]:
         from conclave.base.deadline import reraising_ctrl_c
         from conclave.base.extras import reporting_bugs_once
         from conclave.base.worker import contained
+        from conclave.command import printed_results  # noqa: F401  # registers what print shows
 
         __tracebackhide__ = True  # for pytest
         with _collecting_rarely(), contained() as let_finish:
@@ -376,7 +377,7 @@ def measure_failover(
     except GaveUp as problem:
         raise UsageError(str(problem)) from None
     emit_warnings(times.warnings)
-    return times
+    return replace(times, assignments=tuple(f"{key}={value}" for key, value in parameters.items()))
 
 
 def _command_line_name(cls: type) -> str:

@@ -11,9 +11,10 @@ from conclave.explaining.failover.failures import FAILURES, Failure
 from conclave.language.diagnostics.warnings import ModelWarning
 from conclave.language.parameter_text import shown_parameters
 from conclave.language.units import SECONDS
+from conclave.semantics.traces.display_hooks import render_text
 
 
-@dataclass(frozen=True)
+@dataclass(frozen=True, repr=False)
 class FailoverTimes:
     """The distribution of a failover in random runs. Times are in the model's ``unit``.
 
@@ -36,6 +37,7 @@ class FailoverTimes:
     steps_at_once, steps_left_out: the steps of the algorithm that have no duration, and faults that do not strike.
     is_shortened: whether the runs are fewer than asked for, since they are long, suffice, or were ``ended_by`` a limit.
     is_precise: whether they suffice, as ``precision.py`` decides.
+    assignments: the parameters that the caller has given, as ``name=value``.
     """
 
     model: str
@@ -48,23 +50,34 @@ class FailoverTimes:
     never_recovered: int
     never_had_leader: int
     two_leaders: int
-    message_rate: Estimate | None = field(repr=False)
-    experiment: Experiment = field(repr=False, compare=False)
-    unelectable: int = field(repr=False)
-    tied: int = field(repr=False)
-    without_fault: int = field(repr=False)
-    missed: dict[str, int] = field(repr=False)
-    rest: float = field(repr=False)
-    patience: float = field(repr=False)
-    uncovered_period: float | None = field(repr=False)
-    waits: Waits = field(repr=False)
-    failed_seeds: dict[Failure, int] = field(repr=False)
-    steps_at_once: tuple[str, ...] = field(repr=False)
-    steps_left_out: tuple[str, ...] = field(repr=False)
-    warnings: tuple[ModelWarning, ...] = field(repr=False)
-    is_shortened: bool = field(repr=False)
-    is_precise: bool = field(repr=False)
-    ended_by: Cause | None = field(repr=False)
+    message_rate: Estimate | None
+    experiment: Experiment = field(compare=False)
+    unelectable: int
+    tied: int
+    without_fault: int
+    missed: dict[str, int]
+    rest: float
+    patience: float
+    uncovered_period: float | None
+    waits: Waits
+    failed_seeds: dict[Failure, int]
+    steps_at_once: tuple[str, ...]
+    steps_left_out: tuple[str, ...]
+    warnings: tuple[ModelWarning, ...]
+    is_shortened: bool
+    is_precise: bool
+    ended_by: Cause | None
+    assignments: tuple[str, ...] = field(default=(), compare=False)
+
+    def __repr__(self) -> str:
+        return f"<failover of {self.model}: {self.recovered} of {self.runs} runs recovered>"
+
+    def __str__(self) -> str:
+        return render_text(self)
+
+    def _repr_pretty_(self, printer: Any, is_cycle: bool) -> None:
+        """Make IPython show the table."""
+        printer.text(str(self))
 
     @property
     def unit(self) -> str | None:

@@ -19,7 +19,7 @@ from weakref import WeakKeyDictionary
 
 from conclave.base.annotations import copy_annotations
 from conclave.base.errors import ModelMistake, Position
-from conclave.base.syntax import first_line
+from conclave.base.syntax import cache_typed_source, first_line
 from conclave.language.diagnostics.source_positions import is_checker_file
 
 _COMPREHENSIONS = (ast.GeneratorExp, ast.ListComp, ast.SetComp, ast.DictComp)
@@ -111,6 +111,7 @@ def _loop_variables(function: FunctionType) -> Iterator[str]:
     """Yield the function's free variables that a running loop assigns; reject those of a finished iteration."""
     code = function.__code__
     is_method = "<" not in code.co_qualname and "." in code.co_qualname
+    cache_typed_source()
     line = linecache.getline(code.co_filename, code.co_firstlineno, function.__globals__)
     is_unindented = code.co_name != "<lambda>" and not line.startswith((" ", "\t"))
     if is_method or is_unindented or any(function is copy for copies in _COPIES.values() for _, copy in copies):

@@ -26,6 +26,7 @@ from conclave.semantics.frontend.source import is_foreign
 
 _UNDEFINED = object()
 
+_DEBUGGING = "delete it, run with --save run.json, and set the breakpoint in: python -m pdb -m conclave replay run.json"
 _REMEDIES = {
     "ever": "ever(...) is about earlier states, which a state does not store: use --engine every-n",
     "counted": "counted(...) is about earlier steps, which a state does not store: use --engine every-n",
@@ -34,6 +35,7 @@ _REMEDIES = {
     "hasattr": "every variable that is declared exists; for a union of classes, use isinstance",
     "id": "compare values with ==",
     "hash": "compare values with ==",
+    **dict.fromkeys(("breakpoint", "set_trace"), _DEBUGGING),
 }
 
 
