@@ -133,7 +133,7 @@ def test_a_harmless_backlog_leaves_the_time_exact() -> None:
 
 def test_a_guard_that_reads_the_message_prevents_folding() -> None:
     found = check_folded(Request(draw(0, guard="message != 1 or not self.is_busy[i]")()))
-    assert {verdict.reason for verdict in found.verdicts} == {"the links do not fold"}
+    assert {verdict.reason.partition(", since ")[0] for verdict in found.verdicts} == {"the links do not fold"}
 
 
 def test_the_audit_notices_links_without_further_copies(monkeypatch) -> None:

@@ -12,7 +12,7 @@ from conclave.command.main import main
 from conclave.command.reports.run_page import run_report
 from conclave.semantics.results.verdict import Run
 from tests.command.reports.browser import Browser
-from tests.command.reports.test_run_page import Terms, opened
+from tests.command.reports.run_pages import Terms, opened
 from tests.random_cases import middle
 
 

@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from conclave import UNLIMITED, Election, Map, Var, check, rule, timeout, when, within
+from conclave import UNLIMITED, Election, Map, check, timeout, when
 from conclave.command.main import main
 from conclave.command.reports.flow import idle_steps, message_flow
 from conclave.command.reports.run_page import run_report
@@ -19,6 +19,7 @@ from conclave.loading.find_model import find_model
 from conclave.semantics.results.verdict import Outcome
 from tests.command.reports.browser import Browser
 from tests.command.reports.examples import Hasty, Hostile, Served, busy_run, made_run, run, two_leaders
+from tests.command.reports.run_pages import Terms, opened
 from tests.editing import edited
 from tests.random_cases import large
 
@@ -107,12 +108,6 @@ def test_a_run_without_any_evidence_is_a_page_too() -> None:
     bare = type(made)(made.model, made.name, made.parameters, made.verdicts[:1])
     assert "✓ holds" in run_report(bare)
     assert "hasty n=3" in run_report(type(made)(made.model, made.name, made.parameters, ()))
-
-
-def opened(browser: Browser, page: str, folder: Path, fragment: str = "") -> None:
-    file = folder / "report.html"
-    file.write_text(page, encoding="utf-8")
-    browser.open(f"{file.as_uri()}{fragment}")
 
 
 def step_told(browser: Browser) -> str:
@@ -338,19 +333,6 @@ def test_the_diagram_can_be_saved_alone(chromium: Browser, tmp_path: Path, kind:
     assert saved["name"] == f"hasty-n=3.{['svg', 'png'][kind - 1]}"
     assert saved["size"] > 5000
     assert chromium.errors() == []
-
-
-class Terms(Election):
-    claims = ("uniqueness", "validity")
-    term = Var(int)
-
-    @rule
-    def renew(self) -> None:
-        within(self.term < 2)
-        self.term += 1
-
-    def is_leader(self, i: int) -> bool:
-        return i == self.term % 2
 
 
 def test_the_table_of_verdicts_keeps_every_qualifier() -> None:
