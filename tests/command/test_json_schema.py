@@ -81,6 +81,7 @@ WRITERS = {
     "model parameter": "command.manual.gallery_facts:describe",
     "failover_times": "explaining.failover.result:FailoverTimes.as_dict command.reports.failover_tables:Row.as_dict",
     "sampled_quantity": "explaining.failover.distribution:Distribution.as_dict",
+    "upgrade upgrade_row": "show_upgrade:upgrade_as_dict",
     "weaker_answer": "",
 }
 """The functions that write the objects of the schema. A module without a package is one of ``command/``."""
@@ -170,6 +171,7 @@ COMMANDS = {
     "replay saved.json --why leader": "answers",
     f"explain raft {LOGS / 'etcd'}": "nobody before",
     f"explain raft {LOGS / 'consul'}": "candidate",
+    "upgrade lock lock n=2 rollbacks=0 --property uniqueness": "rollouts",
     "list": "takes",
 }
 """Each with a key that shows that it has got to its subject."""

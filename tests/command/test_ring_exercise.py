@@ -114,5 +114,5 @@ def test_a_subclass_cannot_make_a_number_of_the_initiators() -> None:
     class Counting(ChangRoberts):
         initiators = Param(2, "how many nodes may start")
 
-    with pytest.raises(ModelMistake, match="initiators is a parameter that takes a whole number here"):
+    with pytest.raises(ModelMistake, match=r"has `initiators` as .*, but it is a parameter that takes a whole number"):
         Counting()

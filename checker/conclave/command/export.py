@@ -127,6 +127,8 @@ def _expectation(configuration: Configuration, result: Run) -> str:
     from conclave.base.numerals import plural
 
     names = ", ".join(configuration.properties)
+    if configuration.finds_violation is False and result.verdict(configuration.properties[0]).lacks_witness:
+        return f"no error, which confirms a violation of {names}"
     if configuration.finds_violation is False:
         count = "" if configuration.states is None else f" in {plural(configuration.states, 'distinct state')}"
         return f"no error{count}: {names}" + (f"; but {configuration.caveat}" if configuration.caveat else "")

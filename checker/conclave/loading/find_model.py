@@ -28,7 +28,6 @@ from conclave.language.diagnostics.source_positions import class_position
 from conclave.language.election import Election
 from conclave.language.model import Model
 from conclave.language.properties import abstractions_of
-from conclave.loading.versions.paths import ARROW, names_revision
 from conclave.semantics.frontend.source import expression_at
 
 _sources: dict[str, dict[Path, bytes | None]] = {}
@@ -82,10 +81,13 @@ def find_model(name: str) -> type[Model]:
 
     Raise ``UsageError`` if there is no such model, and ``ModelMistake`` if its file cannot be loaded.
     """
-    if ARROW in name or names_revision(name):
-        from conclave.loading.versions.names import find_versions
+    if ":" in name or ">" in name:  # most checks need not import the rest
+        from conclave.loading.versions.paths import ARROW, names_revision
 
-        return find_versions(name, find_model)
+        if ARROW in name or names_revision(name):
+            from conclave.loading.versions.names import find_versions
+
+            return find_versions(name, find_model)
     if name.endswith(".toml"):
         raise UsageError(f"{name} is a suite, not a model: conclave check {name} checks it")
 

@@ -20,6 +20,7 @@ import conclave
 from conclave.checking.engine import engines
 from conclave.command.common import EXIT_FAILED, EXIT_OK, EXIT_USAGE
 from conclave.command.main import main
+from conclave.errors import ModelMistake
 from conclave.loading.find_model import find_model, unload_edited
 from conclave.regression.comparing.mutants import Mutant, mutants_of
 from conclave.regression.comparing.mutation_testing import MutantStatus, run_mutants
@@ -27,6 +28,8 @@ from tests.command.features.entries import Feature
 
 NO_ERROR = "no model error"
 FAILURES = ("violated", "model error")
+
+_NO_UPGRADE = "is real code|is no election|has its own"
 
 _ANSWERS: dict[tuple[str, bool], dict[str, Any]] = {}
 
@@ -174,6 +177,40 @@ def list_model(version: Version) -> None:
     status, output = command("list", version.model)
     assert status == EXIT_OK
     assert all(name in output for name in version.keywords)
+
+
+def export(version: Version) -> None:
+    """TLC gets the first question only, so a wrong model may hold within the limits that the output names."""
+    try:
+        _, output = command("export", *version.words, "--output", "tla")
+    except Refusal as refusal:
+        assert re.search("real code|Instant|ticks|32 bits|finitely many states|drift", str(refusal)), refusal
+        return
+    words = " ".join(output.split())
+    is_violated = f"a violation of {version.feature.breaks}" in words or f"a violation of {NO_ERROR}" in words
+    is_limited = re.search(f"early.timeout|horizon|stall|{version.feature.breaks}: ", words.partition("covered")[2])
+    assert is_violated == version.is_wrong or (version.is_wrong and is_limited)
+
+
+def upgrade(version: Version) -> None:
+    """While no node is upgraded, the mixed cluster is the old version."""
+    words = [version.model, *version.words, "upgrades=0", "rollbacks=0", "--property", version.feature.breaks]
+    try:
+        _, output = command("upgrade", *words, "--json")
+    except Refusal as refusal:
+        assert re.search(_NO_UPGRADE, str(refusal)), refusal
+        return
+    version.agrees(outcomes_in(json.loads(output)["rows"][2]["result"]))
+
+
+def check_upgrade_function(version: Version) -> None:
+    keywords = {**version.keywords, "upgrades": 0, "rollbacks": 0}
+    try:
+        result = conclave.check_upgrade(version.model, version.model, properties=version.feature.breaks, **keywords)
+    except ModelMistake as refusal:
+        assert re.search(_NO_UPGRADE, str(refusal)), refusal
+        return
+    version.agrees(outcomes_of(result.rows[2].result))
 
 
 # Tables of faults
@@ -419,6 +456,9 @@ TESTS: dict[str, Test] = {
     "replay()": replay_function,
     "settings": on_both(settings),
     "find_settings()": on_both(find_settings_function),
+    "export": on_both(export),
+    "upgrade": on_both(upgrade),
+    "check_upgrade()": on_both(check_upgrade_function),
 }
 
 WITHOUT_VERDICTS = {

@@ -10,7 +10,6 @@ from conclave.deciding.evidence import Assumed, Evidence, only_runs
 from conclave.deciding.knowledge.assumptions import assumed_knowledge, assumed_omissions
 from conclave.deciding.knowledge.reachable_parties import assumed_reachable
 from conclave.deciding.timing.urgency import assumed_clocks, assumed_delays, assumed_urgency
-from conclave.diagnosing.hints.ranges import range_hints
 from conclave.language.data.lifted_bounds import first_gap, with_gap_limit
 from conclave.language.formulas.formula import is_ctl, is_reachability_only
 from conclave.language.model import Model
@@ -60,9 +59,16 @@ def assumed_strong_fairness(check: Check) -> Iterator[Assumed]:
 
 def _hints(check: Check) -> list[str]:
     with extra("the hints on ranges and bounds"):
-        on_errors = (hint for hint in dict.fromkeys(range_hints(check.result)) if hint not in check.result.notes)
+        on_errors = (hint for hint in _hints_on_errors(check) if hint not in check.result.notes)
         return [*on_errors, *_hints_on_chosen_bounds(check)]
     return []
+
+
+def _hints_on_errors(check: Check) -> Iterator[str]:
+    if any(verdict.trace is not None and verdict.trace.fault for verdict in check.result.verdicts):
+        from conclave.diagnosing.hints.ranges import range_hints
+
+        yield from dict.fromkeys(range_hints(check.result))
 
 
 def limits_duplicates(model: Model) -> bool:

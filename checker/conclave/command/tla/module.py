@@ -124,7 +124,8 @@ def _configurations(module: str, result: Run, claims: dict[str, Claim], witnesse
     for verdict in (one for one in result.verdicts if one.property in claims and one.outcome is not Outcome.UNKNOWN):
         if verdict.outcome is not Outcome.MODEL_ERROR or verdict.property == NO_MODEL_ERROR.name:
             expected[verdict.property] = (verdict.outcome is Outcome.HOLDS) == (verdict.property in witnesses)
-    if holding := tuple(name for name in claims if expected[name] is False and not claims[name].caveat):
+    plain = (name for name, claim in claims.items() if name not in witnesses and not claim.caveat)
+    if holding := tuple(name for name in plain if expected[name] is False):
         figures = result.figures
         states = figures.states if figures is not None and figures.complete else None
         yield Configuration(f"{module}.cfg", _text([claims[name] for name in holding]), holding, False, states)
