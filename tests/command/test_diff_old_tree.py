@@ -11,7 +11,7 @@ from conclave.base.sent_files import PACKAGE
 from conclave.base.worker import FreshWorker
 from conclave.command.common import EXIT_FAILED
 from conclave.command.main import main
-from conclave.regression.comparing import old_tree
+from conclave.loading.versions import old_tree
 from tests.command.repositories import git
 from tests.random_cases import some
 

@@ -34,7 +34,7 @@ class Node(Actor):
         (Election, "losses = 3,", "write a number"),
         (Election, "suspends = lambda m: 1", "write a number"),
         (Election, "order = 'unordered'", "write FIFO or ANY"),
-        (Election, "pauses = 1,", "pauses is a constant here"),
+        (Election, "pauses = 1,", "has `pauses` as a parameter.*it is a constant here"),
         (Election, "latency = (5, 200)", "is something else here"),
         (Model, "losses = Param(3)", "needs the base class UnreliableLinks"),
         (Model, "order = ANY", "needs the base class UnreliableLinks"),

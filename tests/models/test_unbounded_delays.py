@@ -130,7 +130,7 @@ def test_the_rule_for_shorter_delays_exists_only_with_a_delay() -> None:
     [("patroni-timed", "overrun"), ("patroni-timed", "takeover_delay"), ("read-lease", "takeover_delay")],
 )
 def test_a_variable_of_a_subclass_is_not_taken_for_a_delay(name: str, delay: str) -> None:
-    with pytest.raises(ModelMistake, match=f"{delay} is a variable here"):
+    with pytest.raises(ModelMistake, match=f"has `{delay}` as a parameter.*it is a variable here"):
         derive(SHIPPED[name], ROLES["scalar"], delay)(n=2)
 
 

@@ -91,6 +91,7 @@ def test_a_refusal_names_its_reason_and_writes_nothing(capsys, tmp_path, words, 
     assert reason in capsys.readouterr().err and not (tmp_path / "out").exists()
 
 
+@pytest.mark.quick
 def test_it_replaces_its_own_files_and_no_others(capsys, tmp_path):
     exported(capsys, "bully n=2")
     exported(capsys, "bully n=2 crashes=1")
