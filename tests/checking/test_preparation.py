@@ -13,7 +13,8 @@ from conclave.checking.dispatch import dispatch
 from conclave.checking.run_engine import run_engine
 from conclave.command.show_unknown import unknown_text
 from conclave.deciding.asking.runner import Runner
-from conclave.deciding.asking.unknown import all_unknown, describe_preparation, out_of_time
+from conclave.deciding.asking.unknown import all_unknown, out_of_time
+from conclave.diagnosing.hints.growth_text import describe_preparation
 from conclave.semantics.requests.forecast import SearchHistory
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
