@@ -14,7 +14,7 @@ from conclave.regression.comparing.upgrading import UpgradeResult, UpgradeRow
 from conclave.semantics.results.cutoffs import describe_cutoffs
 from conclave.semantics.results.outage import WITHOUT_TIES
 from conclave.semantics.results.scope_text import describe_faults
-from conclave.semantics.results.verdict import Outcome, Run, Verdict
+from conclave.semantics.results.verdict import BOUNDED_SIGN, Outcome, Run, Verdict
 from conclave.semantics.traces.trace_text import join_with_and
 
 _WIDTH = len("second alone, with restarts")
@@ -43,7 +43,7 @@ def _summary(result: Run) -> tuple[str, Outcome, str]:
     words = f"with {describe_faults(result.model)}" + (f", {describe_cutoffs(limits)}" if limits else "")
     for recovery in (one for one in verdicts if one.property == "recovery" and one.failover and not one.vacuous):
         words += f": {meaning_of_proof(recovery, result.model)}{WITHOUT_TIES if recovery.excludes_ties else ''}"
-    return "◐" if limits else Outcome.HOLDS.sign, Outcome.HOLDS, words
+    return BOUNDED_SIGN if limits else Outcome.HOLDS.sign, Outcome.HOLDS, words
 
 
 def _releases(violation: Verdict) -> str:

@@ -44,8 +44,8 @@ class Upgrades(Election):
 
     __neighbors__: ClassVar[tuple[tuple[str, str], ...]] = ()
 
-    upgrades = Param(UNLIMITED, "upgrades of a node in a run", least=0, unlimited=True)
-    rollbacks = Param(0, "rollbacks of a node in a run", least=0)
+    upgrades = Param(UNLIMITED, "upgrades in a run, of all nodes together", least=0, unlimited=True)
+    rollbacks = Param(0, "rollbacks in a run, of all nodes together", least=0)
     rollout = Param(Rollout.ANY_ORDER, "the order in which the nodes are replaced")
 
     installed = Map(Election.Node, Release, initial="old")

@@ -3,7 +3,7 @@
 ``old_tree.py`` unpacks a revision, and loads a model from it. ``git.py`` runs Git.
 
 A *rolling upgrade* is an ordinary model with the name ``OLD -> NEW``, which ``names.py`` loads. So every command and
-every engine checks it, and none knows of versions. ``merging.py`` derives its class from three parts:
+every engine checks it; no engine knows of versions. ``merging.py`` derives its class from three parts:
 
 * ``Upgrades`` (``language/faults/upgrades.py``) has the version of each node, and the steps that stop and start it.
 * The newest version is used as it is.

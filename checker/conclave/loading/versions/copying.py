@@ -1,8 +1,8 @@
 """Executes an older version again, so that it can be a base of one class beside the later versions.
 
 Each method, parameter and constant that a later version also has gets a suffix, as in ``lease_in_old``. Variables,
-parties and types are those of the later version, with the initial values of the older one. Its properties become
-plain methods.
+parties and shared types are those of the later version, with the initial values of the older one. Its properties
+become plain methods.
 """
 
 import ast
