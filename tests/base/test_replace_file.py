@@ -8,7 +8,8 @@ from pathlib import Path
 
 import pytest
 
-from conclave.base.replace_file import create_files, replace_file
+from conclave.base.replace_file import replace_file
+from conclave.command.new import create_files
 
 pytestmark = pytest.mark.quick
 

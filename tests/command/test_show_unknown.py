@@ -10,7 +10,7 @@ from conclave import check
 from conclave.base.deadline import Cause
 from conclave.base.text import Text
 from conclave.command.main import build_parser, main
-from conclave.command.show_unknown import unknown_command
+from conclave.command.show_unknown import reruns_in, unknown_command
 from conclave.command.show_verdicts import verdicts_text
 from conclave.deciding.asking.unknown import SMALLER, all_unknown, stop_with_remedy
 from conclave.loading.find_model import find_model
@@ -24,7 +24,6 @@ from conclave.semantics.results.reasons import (
     Rerun,
     brief_reason,
     detail,
-    reruns_in,
     with_remedies,
 )
 from conclave.semantics.results.verdict import USE_EXPLORER, Run, Stop, with_preamble

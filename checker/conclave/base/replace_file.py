@@ -5,7 +5,6 @@ import errno
 import os
 import stat
 import sys
-from collections.abc import Mapping
 from pathlib import Path
 
 
@@ -61,20 +60,6 @@ def write_and_rename(path: Path, data: bytes, *, is_private: bool = False, is_du
             os.fsync(folder)
         finally:
             os.close(folder)
-
-
-def create_files(contents: Mapping[Path, bytes]) -> None:
-    """Create all of these new files with their folders, or none."""
-    with contextlib.ExitStack() as undo:
-        for path, content in contents.items():
-            for folder in reversed(path.parents):
-                if not folder.is_dir():
-                    folder.mkdir()
-                    undo.callback(folder.rmdir)
-            with path.open("xb") as file:
-                undo.callback(path.unlink)
-                file.write(content)
-        undo.pop_all()
 
 
 def _own_stream(path: Path) -> int | None:

@@ -1,14 +1,15 @@
 """``conclave new NAME``: create a starter model with a suite and a test."""
 
 import argparse
+import contextlib
 import os
 import re
+from collections.abc import Mapping
 from importlib.util import find_spec
 from keyword import iskeyword
 from pathlib import Path
 
 from conclave.base.errors import UsageError
-from conclave.base.replace_file import create_files
 from conclave.command.common import EXIT_OK, Subcommands
 from conclave.command.new_copy import SHORT_FORMS, copy_of
 
@@ -113,6 +114,20 @@ def _create(templates: dict[str, str], folder: Path, module: str, class_name: st
         for file, text in templates.items()
     }
     _create_all(contents)
+
+
+def create_files(contents: Mapping[Path, bytes]) -> None:
+    """Create all of these new files with their folders, or none."""
+    with contextlib.ExitStack() as undo:
+        for path, content in contents.items():
+            for folder in reversed(path.parents):
+                if not folder.is_dir():
+                    folder.mkdir()
+                    undo.callback(folder.rmdir)
+            with path.open("xb") as file:
+                undo.callback(path.unlink)
+                file.write(content)
+        undo.pop_all()
 
 
 def _create_all(contents: dict[Path, bytes]) -> None:

@@ -27,7 +27,7 @@ from conclave.semantics.results.election_properties import (
     normalize_property_name,
 )
 from conclave.semantics.results.engine_names import AUTO, EVERY_N, EXPLORER
-from conclave.semantics.results.reasons import WIDER, HowToBound, Preamble, Remedies, Rerun, brief_reason, reruns_in
+from conclave.semantics.results.reasons import WIDER, HowToBound, Preamble, Remedies, Rerun, brief_reason
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 from conclave.semantics.results.weaker import STALLS, Delays, Trial, TrialKind, WeakerAnswer, delays_of, describe_scope
 from conclave.semantics.traces.trace_text import join_with_and
@@ -282,6 +282,12 @@ def describe_answer(answer: WeakerAnswer, delays: Delays = STALLS) -> str:
     limits = brief_reason(answer.qualifier)
     clause = f"{'holds' if answer.holds else 'violated'} {describe_scope(answer.parameters, delays)}"
     return f"{clause} ({limits})" if limits else clause
+
+
+def reruns_in(reason: str) -> Iterator[Rerun]:
+    for part in parts_of(reason):
+        for option in part.options if isinstance(part, Remedies) else [part]:
+            yield from (piece for piece in parts_of(option) if isinstance(piece, Rerun))
 
 
 def describe_weaker(answers: Sequence[WeakerAnswer], delays: Delays = STALLS) -> str:

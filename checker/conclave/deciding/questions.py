@@ -21,7 +21,6 @@ from conclave.language.timeouts.expansion import fairness_for_starvation
 from conclave.language.timeouts.parameters import AUTOMATIC, LONGEST_STALL, RESOLUTION, SLOW_LINKS, has_durations
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.requests.request import Request
-from conclave.semantics.results.verdict import Run
 
 FIRST_BUDGET = 1
 FALLBACK_BUDGET = 3
@@ -93,13 +92,6 @@ def starves_as_given(request: Request) -> bool:
 def asks_about_competition(request: Request) -> bool:
     """Return whether the invariants are also checked with competing candidates."""
     return request.question.tries_competition and bool(competing_timing(request.model))
-
-
-def is_decided_by_graph(request: Request, result: Run) -> bool:
-    """Return whether the state graph of the first question determines these verdicts."""
-    has_horizon = any(verdict.horizon or verdict.beyond for verdict in result.verdicts)
-    has_more_runs = not request.policy.is_bounded and (has_horizon or further_questions(request.model))
-    return not has_more_runs and not asks_about_competition(request)
 
 
 def default_timing(cls: type[Model]) -> dict[str, Any]:

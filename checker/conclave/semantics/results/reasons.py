@@ -4,10 +4,9 @@
 first remedy that is a ``Rerun``.
 """
 
-from collections.abc import Iterator
 from typing import Self
 
-from conclave.base.text import Context, Phrase, Text, parts_of, render
+from conclave.base.text import Context, Phrase, Text, render
 
 
 def detail(text: str, instead: str = "") -> Phrase:
@@ -73,12 +72,6 @@ class Preamble(Phrase):
 
 def with_remedies(problem: str, *options: str) -> str:
     return Text(problem, detail("; "), Remedies(*options))
-
-
-def reruns_in(reason: str) -> Iterator[Rerun]:
-    for part in parts_of(reason):
-        for option in part.options if isinstance(part, Remedies) else [part]:
-            yield from (piece for piece in parts_of(option) if isinstance(piece, Rerun))
 
 
 SEARCH_ON = Rerun("add --exhaustive to search on", ("--exhaustive",))
