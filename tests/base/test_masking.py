@@ -64,6 +64,14 @@ def test_a_value_of_the_environment_is_masked_in_each_spelling(monkeypatch):
     assert masked(repr(value.encode())) == "b'<$CLUSTER>'"
 
 
+def test_a_token_in_a_path_is_masked_unless_a_file_has_that_name(monkeypatch, tmp_path):
+    (tmp_path / "k7Qm2Xw9Lp4Zr8-python").mkdir()
+    monkeypatch.setenv("HOOK_PATH", "/services/team/m4deUp7t0kenXyZ9")
+    monkeypatch.setenv("TOOLS", f"/usr/bin:{tmp_path}/k7Qm2Xw9Lp4Zr8-python/bin")
+    assert masked("POST /services/team/m4deUp7t0kenXyZ9") == "POST /services/team/***"
+    assert masked("k7Qm2Xw9Lp4Zr8-python/bin") == "k7Qm2Xw9Lp4Zr8-python/bin"
+
+
 def test_the_password_of_a_url_is_masked_by_itself(monkeypatch):
     monkeypatch.setenv("STORE", "redis://:made%2Fup@store")
     assert masked("sends made/up") == "sends ***"

@@ -13,7 +13,15 @@ from itertools import count
 from urllib.parse import unquote
 
 from conclave.base.secret_parts import MASK as MASK
-from conclave.base.secret_parts import TRIVIAL_VALUE, Secret, may_be_shown, secret, secret_parts, secrets_in_urls
+from conclave.base.secret_parts import (
+    TRIVIAL_VALUE,
+    Secret,
+    may_be_shown,
+    secret,
+    secret_parts,
+    secrets_in_urls,
+    tokens_in_paths,
+)
 
 _TYPED = "CONCLAVE_SECRET_"
 _TYPED_MASK = rf"<\${_TYPED}\w+>"
@@ -134,6 +142,7 @@ def _secrets(environment: tuple[tuple[bytes, bytes], ...]) -> list[tuple[Secret,
         if not may_be_shown(name, value):
             values.append(secret(value, "<$" + re.sub(r"\W", "_", name) + ">"))
             parts += (*_passwords(value), *secret_parts(name, value))
+        parts += tokens_in_paths(value)
 
     by_text: dict[str, Secret] = {}
     for one in (*values, *parts):

@@ -3,6 +3,7 @@
 The patterns list what may be shown. Every other part counts as a secret, since a token can look like anything.
 """
 
+import os
 import re
 from collections.abc import Iterator
 from typing import NamedTuple
@@ -11,7 +12,8 @@ from urllib.parse import unquote
 MASK = "***"
 TRIVIAL_VALUE = r"(?is:.{,3}|\d{,5}|true|false|none|null)"
 """What may be shown under any name."""
-_ORDINARY_VALUE = r"(?s).{,7}|[A-Za-z]{,15}|[-\d.:,]{,15}|[\d.]+:\d+|[.~]{,2}/[^?#]*"
+_PATH = r"[.~]{,2}/[^?#]*"
+_ORDINARY_VALUE = rf"(?s).{{,7}}|[A-Za-z]{{,15}}|[-\d.:,]{{,15}}|[\d.]+:\d+|{_PATH}"
 """What may be shown unless its name tells a secret: a short text, a word, a number, an address or a path."""
 _SECRET_NAME = r"(?i)(?!PWD$|OLDPWD$|.*(FILE|PATH|DIR|SOCK)$).*(PASS|PWD|SECRET|TOKEN|KEY|AUTH|CREDENTIAL|COOKIE)"
 _SETTING = r"""([\w.-]+)(?:=|["']\s*:\s*)(?:"([^"]*)"|'([^']*)'|([^\s;,&"'{\[]+))"""
@@ -70,6 +72,14 @@ def secret_parts(name: str, value: str) -> Iterator[Secret]:
     for key, *forms in re.findall(_SETTING, value) if re.match(_START_OF_SETTINGS, value) else ():
         if not may_be_shown(key, part := "".join(forms)):
             yield secret(part)
+
+
+def tokens_in_paths(value: str) -> Iterator[Secret]:
+    """A path may be that of a URL, so a token is shown only in the name of a file or folder that exists."""
+    for path in value.split(os.pathsep) if re.fullmatch(_PATH, value) else ():
+        for run in re.finditer(rf"{_TOKEN}(?=([^/]*))", path):
+            if not re.fullmatch(_NAME, run[0]) and not os.path.lexists(os.path.expanduser(path[: run.end(1)])):
+                yield secret(run[0])
 
 
 def secrets_in_urls(value: str) -> Iterator[Secret]:
