@@ -99,3 +99,11 @@ def test_a_takeover_during_a_demotion(explain: Any, ends: int, is_reported: bool
     result = explain("patroni", a=a, b=[(0, FOLLOWS.format("b", "a")), (31, TAKES)])
     assert ["b takes the lock at 10:00:31" in finding for finding in result["findings"]] == [True] * is_reported
     assert result["status"] == (2 if is_reported else 0)
+
+
+def test_two_primaries_that_only_the_clocks_could_excuse_get_no_verdict(explain: Any) -> None:
+    a = [(0, LEADS), (32, LEADS), (33, f"demoted {NO_DCS}"), (50, FOLLOWS.format("a", "b"))]
+    b = [(0, FOLLOWS.format("b", "a")), (31, TAKES), (50, LEADS.replace("(a)", "(b)"))]
+    result = explain("patroni", a=a, b=b)
+    assert result["findings"][0].startswith("a and b lead at once")
+    assert result["status"] == 2

@@ -73,6 +73,10 @@ DISPUTED = (
     "{place} names {leader} as the leader of a term that {winner} won. The line may mean an earlier leader, but no "
     "later line corrects it: add the rest of that log"
 )
+TWO_PRIMARIES = (
+    "by their own clocks, two members are primary at once. Either that is so, or their clocks or time zones differ: "
+    "compare the clocks, and give logs whose times agree"
+)
 STORAGE_RESET = (
     "the cluster starts with empty or restored storage at {place}: give the logs before that line, or from there on"
 )
@@ -250,6 +254,9 @@ def _residual_doubts(explanation: Explanation) -> Iterator[str]:
     if logs.evidence:
         for winner, act in disputed(logs.evidence):
             yield DISPUTED.format(place=act.line.location, leader=act.other, winner=winner)
+        # With votes, a stale leader can decide nothing. Behind a lock, it goes on taking writes.
+        if not logs.evidence.has_votes and any(lead.overlap for lead in explanation.leads):
+            yield TWO_PRIMARIES
 
 
 def _with_wide_counters(model: Model, logs: Logs) -> Model:
