@@ -160,6 +160,9 @@ class Kubernetes(Election, survives="crashes=1 party_cuts=1"):
     def announces(self) -> bool:
         return False
 
+    def __reaches_service__(self, i: int) -> bool:
+        return not self.cut_off[i]
+
     # Uniqueness for every n: conclave run kubernetes --engine every-n --property uniqueness
 
     @lemma

@@ -4,6 +4,7 @@ import pytest
 
 from conclave import Network, Param, Party, Var, measure_failover, receive, restart_timer, timeout, when
 from conclave.language.isolation import describe_working_leader, is_working_leader
+from conclave.models.kubernetes import Kubernetes
 from tests.diagnosing.faults.renewed_lock import Lock
 from tests.explaining.failover.standby import Standby
 
@@ -95,6 +96,12 @@ def test_the_time_runs_until_a_leader_reaches_the_store_again():
     """The lock expires 7 to 9 after the cut, and the rival polls every 3."""
     times = outages(Lock, party_cuts=1)
     assert 7 <= min(times) < 9 < max(times) <= 9 + 3
+
+
+def test_an_outage_of_the_api_server_lasts_until_another_node_takes_over():
+    """The lease of 4 counts from the last renewal, which was at most 1 before the outage."""
+    times = outages(Kubernetes, party_cuts=1)
+    assert 4 - 1 <= min(times) < 3.5 < max(times) <= 4
 
 
 @pytest.mark.parametrize(

@@ -111,11 +111,11 @@ class FailoverWalker(TimedWalker):
 
         kinds = {rule: kind for kind, strike in enumerate(strikes) for rule in strike.rules}
         moves = [*zip(automaton.moves, self._arrays["role"].tolist(), strict=True)]
-        repairs = _repairs(control.model)
+        self._repairs = _repairs(control.model)
         fault_slots = _fault_slots(automaton)
         tables = {
             "fault_slots": np.array([*fault_slots, 0]),
-            "pace": np.array([_pace(move, role, kinds, repairs) for move, role in moves]),
+            "pace": np.array([_pace(move, role, kinds, self._repairs) for move, role in moves]),
             "place": np.array([move.block.place for move, _ in moves]),
             "weight": np.array([max(round(_WEIGHT * _chance(move)), 1) for move, _ in moves]),
             "is_tie": np.array([int(move.rule.is_clocked_tie) for move, _ in moves]),
@@ -170,7 +170,8 @@ class FailoverWalker(TimedWalker):
     def moves_with_pace(self, pace: int) -> list[Move]:
         """Return the moves that stand for steps of the model, and are taken in this way."""
         paced = zip(self.space.automaton.moves, self._arrays["pace"].tolist(), strict=True)
-        return [move for move, own in paced if own == pace and move.kind is Kind.STEP]
+        steps = (move for move, own in paced if own == pace and move.kind is Kind.STEP)
+        return [move for move in steps if move.rule.method not in self._repairs]
 
     def measure(self, seeds: Sequence[int], waits: Waits) -> list[np.void]:
         """Take the run of each seed, and return their ``MEASUREMENT``. One that is ``STOPPED`` is the last."""
@@ -275,9 +276,10 @@ def _pace(move: Move, role: int, chosen: Collection[str], repairs: Collection[st
 
 
 def _repairs(model: Any) -> set[str]:
-    """Return the built-in steps that end a fault."""
+    """Return the steps that end a built-in fault, or one that ``party_cuts`` limits."""
     wake_ups = (rule.name for rule in model.rules if rule.ends_suspend)
-    return {*active_repairs(model), *(rule.name for rule in crash_rules(model)), *wake_ups}
+    own = [f"{model.__store_fault__}_ends"] if model.__store_fault__ else []
+    return {*active_repairs(model), *(rule.name for rule in crash_rules(model)), *wake_ups, *own}
 
 
 def _chance(move: Move) -> Fraction:

@@ -2,7 +2,7 @@
 
 A class names that fault in ``__store_fault__``, as ``Coordination`` does with ``"cut"``, and ``party_cuts`` limits it.
 If the model also has a ``Party``, ``party_cuts`` is about that, and the model gains ``service_cuts`` for the fault.
-The code of the fault reads ``self.__store_cuts__()``, which is whichever of the two applies.
+The fault reads its budget as ``self.__store_cuts__()``. A rule such as ``outage_ends`` ends the fault ``outage``.
 """
 
 from copy import copy
