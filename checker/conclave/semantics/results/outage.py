@@ -122,7 +122,7 @@ class Failover:
 
     def as_lower_bound(self) -> Failover | None:
         """Return what the time says about a model with more runs, if anything."""
-        if self.is_upper_bound:
+        if self.is_upper_bound or self.time == 0:
             return None
         return self if self.time is None else replace(self, is_exact=False)
 
