@@ -3,6 +3,7 @@
 import pytest
 
 from conclave import check
+from conclave.base.errors import ModelMistake
 from conclave.command.as_json import run_as_dict
 from conclave.command.show_scope import notes_text, scope_text
 from conclave.refuting.stale_leader import STALE_LEADER
@@ -125,6 +126,16 @@ def test_a_terminal_state_is_noted_and_fails_only_if_claimed():
     assert "terminal" not in notes_text(check(load_class(ORDERED_LOCKS)))
     for claims in ('("no_deadlock",)', '("no_deadlock")', '{"no_deadlock"}'):
         assert [*check(load_class(f"{LOCKS}    claims = {claims}")).violated] == ["no deadlock"]
+
+
+@pytest.mark.parametrize("name", ["no_deadlocks", "deadlock", "NoDeadlock"])
+def test_a_misspelled_claim_of_a_plain_model_is_refused(name):
+    with pytest.raises(ModelMistake, match=r"there is no claim .*\s+write .no_deadlock"):
+        check(load_class(f'{LOCKS}    claims = ("{name}",)'))
+
+
+def test_a_plain_model_may_have_claims_of_its_own():
+    assert check(load_class(f'{LOCKS}    claims = ("insurance", "warranty")')).holds
 
 
 def test_a_property_of_the_model_keeps_its_name():
