@@ -128,6 +128,9 @@ WORK_BEFORE_EAGER_STEPS = 1.5
 """With fewer than five nodes, the exact search often ends by then, and a zone with a lookahead costs several of its."""
 WORK_OF_EAGER_STEPS_ALONE = 8.0
 """After this, the proof of obsolete messages no longer waits for them. With five nodes, Bully and Raft need under 2."""
+EXPANDED_NEAR_THE_END = 0.9
+PATIENCE_NEAR_THE_END = 3
+"""A search that has expanded this part of its zones gets so many times that work. Five Lamport nodes need 10."""
 EAGER_ZONES = 0.3
 """If this part of its zones has an eager step, the search with eager steps gets the greatest share."""
 EAGER_ZONE_COST = 3.0

@@ -1,5 +1,7 @@
 """The proofs of reductions get a third of the work of a check, and a long search still gets its reductions."""
 
+from types import SimpleNamespace
+
 import pytest
 
 from conclave import Election, Map, Network, Param, Range, invariant, receive, timeout, when
@@ -226,6 +228,16 @@ def test_the_proof_of_obsolete_messages_waits_for_eager_steps_only_so_long(monke
     request = Request(model, properties=["uniqueness"], prefers_zones=True, threads=1)
     assert dispatch(request.with_policy(may_drop_messages=True, may_use_hulls=True), "explorer").holds
     assert len(proofs) == (patience == 0)
+
+
+@pytest.mark.parametrize(
+    ("seconds", "expanded", "is_overdue"), [(9, 60_000, True), (9, 95_000, False), (30, 95_000, True)]
+)
+def test_eager_steps_get_more_time_if_few_of_their_zones_wait(seconds, expanded, is_overdue):
+    """Five nodes of ``lamport-timed`` are proved only so."""
+    fields = SimpleNamespace(stored=100_000, expanded=expanded)
+    eager = SimpleNamespace(is_promising=True, search=SimpleNamespace(seconds=seconds, fields=fields))
+    assert EagerFindings.is_overdue.fget(eager) == is_overdue
 
 
 class Ranked(Counters):

@@ -81,6 +81,14 @@ class EagerFindings(HullFindings):
         return self._is_under_way and is_frequent and not self._is_costly
 
     @property
+    def is_overdue(self) -> bool:
+        """Whether it has had its chance. Its chains need not converge, however many zones have an eager step."""
+        fields = self.search.fields
+        is_ending = fields.expanded >= budgets.EXPANDED_NEAR_THE_END * fields.stored
+        patience = budgets.WORK_OF_EAGER_STEPS_ALONE * (budgets.PATIENCE_NEAR_THE_END if is_ending else 1)
+        return self.is_promising and self.search.seconds > patience
+
+    @property
     def _is_costly(self) -> bool:
         """Whether the search is long, and its lookahead takes far more work than the zones themselves."""
         own = self.search
