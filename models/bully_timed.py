@@ -92,14 +92,10 @@ class BullyTimed(Election, survives="crashes=1"):
     def hold_election(self, i: int) -> None:
         self.phase[i] = Phase.ASKING
         self.leader[i] = None
-        for j in self.Node:
-            if j > i:
-                self.net.send(i, j, Kind.ELECTION)
+        self.net.broadcast(i, Kind.ELECTION, to=[j for j in self.Node if j > i])
 
     def announce(self, i: int) -> None:
-        for j in self.Node:
-            if j < i:
-                self.net.send(i, j, Kind.COORDINATOR)
+        self.net.broadcast(i, Kind.COORDINATOR, to=[j for j in self.Node if j < i])
 
     def follow(self, i: int, leader: int) -> None:
         self.phase[i] = Phase.FOLLOWING

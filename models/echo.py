@@ -117,9 +117,7 @@ class Echo(Initiators, Election, survives=""):
         self.wave[i] = wave
         self.parent[i] = parent
         self.missing[i] = sum(self.are_linked(i, j) for j in self.Node)
-        for j in self.Node:
-            if self.are_linked(i, j) and j != parent:
-                self.net.send(i, j, wave)
+        self.net.broadcast(i, wave, to=[j for j in self.Node if self.are_linked(i, j) and j != parent])
 
     def echo(self, i: int, wave: int) -> None:
         """Echo the wave to the parent once it has arrived from all neighbors. At the initiator, the wave has won."""
@@ -134,9 +132,7 @@ class Echo(Initiators, Election, survives=""):
         """Record the leader and notify all neighbors, unless a leader is already known."""
         if self.leader[i] is None:
             self.leader[i] = elected
-            for j in self.Node:
-                if self.are_linked(i, j):
-                    self.net.send(i, j, negated(self, elected))
+            self.net.broadcast(i, negated(self, elected), to=[j for j in self.Node if self.are_linked(i, j)])
 
     def forget(self, i: int) -> None:
         """Reset everything but the node's identity."""

@@ -67,9 +67,7 @@ class Quorum(Election):
         self.leader[i] = i if role == Role.LEADER else None
 
     def tell_all(self, i, kind):
-        for j in self.Node:
-            if j != i:
-                self.tell(i, j, kind, self.term[i])
+        self.net.broadcast(i, self.Message(kind=kind, term=self.term[i]))
 
     def tell(self, i, j, kind, term):
         self.net.send(i, j, self.Message(kind=kind, term=term))

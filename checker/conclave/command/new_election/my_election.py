@@ -42,13 +42,13 @@ class MyElection(Election):
         """A node has waited in vain for a heartbeat."""
         when(not self.is_leader(i))
         self.leader[i] = i
-        self.tell_all(i)
+        self.net.broadcast(i, Kind.HEARTBEAT)
 
     @timeout(i=Election.Node, after=period)
     def beat(self, i: int) -> None:
         """The leader shows that it is alive."""
         when(self.is_leader(i))
-        self.tell_all(i)
+        self.net.broadcast(i, Kind.HEARTBEAT)
 
     @receive(net)
     def on_heartbeat(self, i: int, sender: int, message: Kind) -> None:
@@ -56,12 +56,6 @@ class MyElection(Election):
         if sender > i:
             self.leader[i] = sender
             restart_timer(self.take_over, i)
-
-    def tell_all(self, i: int) -> None:
-        """Send a heartbeat to each other node."""
-        for j in self.Node:
-            if j != i:
-                self.net.send(i, j, Kind.HEARTBEAT)
 
     def forget(self, i: int) -> None:
         """A crash erases what the node has in memory."""
