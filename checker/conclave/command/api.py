@@ -425,21 +425,19 @@ def check_upgrade(
     from conclave.loading.find_model import find_model
     from conclave.loading.versions.names import find_version
     from conclave.loading.versions.old_tree import ModelVersion
-    from conclave.regression.comparing.upgrading import Release, UpgradeCheck
+    from conclave.loading.versions.paths import names_revision
+    from conclave.regression.comparing.upgrading import Release, UpgradeCheck, with_own_parameters
 
-    def release(version: type[Model] | str | PathLike[str], own: Mapping[str, Any] | None) -> Release:
+    def release(version: type[Model] | str | PathLike[str], own: Mapping[str, Any]) -> Release:
         name, model = _resolve_model(version)
-        return Release(
-            name, ModelVersion("", model) if isinstance(version, type) else find_version(name, find_model), own or {}
-        )
+        return Release(name, find_version(name, find_model) if names_revision(name) else ModelVersion("", model), own)
 
     def check_row(model: Model, name: str, names: Sequence[str], wider: int) -> Run:
         return replace(check(model, properties=names, seconds=seconds, wider=wider), name=name)
 
-    named = versions * 2 if len(versions) == 1 and (old or new) else versions
-    own = [old, *[None] * (len(named) - 2), new]
+    releases = [release(version, own) for version, own in with_own_parameters(versions, old or {}, new or {})]
     asked = [properties] if isinstance(properties, str) else properties
-    upgrade = UpgradeCheck([*map(release, named, own)], parameters, asked, check_row)
+    upgrade = UpgradeCheck(releases, parameters, asked, check_row)
     for _ in chain(upgrade.rows(), upgrade.rollouts()):
         pass
     return upgrade.result

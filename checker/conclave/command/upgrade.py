@@ -85,16 +85,10 @@ def _assignments(words: Sequence[str]) -> dict[str, str]:
 def _releases(names: list[str], old: Sequence[str], new: Sequence[str]) -> list[Release]:
     from conclave.loading.find_model import find_model
     from conclave.loading.versions.names import find_version
-    from conclave.regression.comparing.upgrading import Release
+    from conclave.regression.comparing.upgrading import Release, with_own_parameters
 
-    if len(names) == 1 and (old or new):
-        names = names * 2
-    if len(names) < 2:
-        raise UsageError("give two or more versions, the oldest first, or one model with --old NAME=VALUE")
-    own = [old, *[()] * (len(names) - 2), new]
-    return [
-        Release(name, find_version(name, find_model), _assignments(one)) for name, one in zip(names, own, strict=True)
-    ]
+    versions = with_own_parameters(names, _assignments(old), _assignments(new))
+    return [Release(name, find_version(name, find_model), own) for name, own in versions]
 
 
 def _check(args: argparse.Namespace, model: Model, name: str, properties: Sequence[str], wider: int) -> Run:

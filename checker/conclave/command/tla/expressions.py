@@ -89,13 +89,13 @@ class Translator:
             queue = self._codec(expr.args[0]) or _NUMBERS
             codec = packed(queue.type)
             place = self.number(self._system.terms.add(expr.args[1], self._system.terms.int(1)))
-            return item(self.value(expr.args[0], queue), place, codec.constant(0) or codec.first), codec, 0
+            return item(self.value(expr.args[0], queue), place, codec.blank), codec, 0
         if expr.op is Op.EXTRACT and (whole := self._codec(expr.args[0])) and whole.code is Code.PACKED:
             fields = zip(leaves(whole.type, self.value(expr.args[0], whole), True), places(whole.type), strict=True)
             return next(((*field, low) for field, (*bits, low) in fields if tuple(bits) == expr.data), None)
         if (slot := _less_one(expr)) and (whole := self._codec(slot)) and whole.code is Code.SLOT:
             codec = packed(whole.type)
-            return call("Unless", EMPTY, self.value(slot, whole), codec.constant(0) or codec.first), codec, 0
+            return call("Unless", EMPTY, self.value(slot, whole), codec.blank), codec, 0
         return None
 
     def _find_codec(self, expr: Expr) -> Codec | None:

@@ -43,6 +43,7 @@ class PropertyWriter:
         self._actions = actions
         self._system = actions.system
         self._atoms: dict[logic.Atom, Term] = {}
+        self._predicates: dict[logic.Atom, Predicate] = {}
         self._scopes: dict[Scope, Term] = {Scope.ALWAYS: TRUE}
         self._caveat = ""
         remark = "The same as _x. Without it, TLC may take a condition on the state for a constant."
@@ -98,7 +99,9 @@ class PropertyWriter:
         return Claim(guards, (name,), self._caveat)
 
     def _predicate(self, part: logic.Atom) -> Predicate:
-        return self._system.compile_predicate(part.name, part.predicate, part.arguments)
+        if part not in self._predicates:
+            self._predicates[part] = self._system.compile_predicate(part.name, part.predicate, part.arguments)
+        return self._predicates[part]
 
     def _formula(self, formula: Formula, is_positive: bool) -> Term:
         match formula:

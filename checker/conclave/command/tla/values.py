@@ -92,6 +92,11 @@ class Codec:
     def first(self) -> Term:
         return EMPTY if self.code is Code.SLOT else constant(self.type, self.type.first)
 
+    @property
+    def blank(self) -> Term:
+        """What is read from an empty place, whose bits are 0."""
+        return self.constant(0) or self.first
+
 
 TRUTH = Codec(Code.LEAF, BoolType())
 NUMBER = Codec(Code.LEAF, IntType(0, 1))
@@ -175,8 +180,7 @@ def leaves(typ: Type, value: Term, is_packed: bool = False) -> Iterator[tuple[Te
         case FifoType() if is_packed:
             yield call("Len", value), NUMBER
             codec = packed(typ.element_type)
-            empty = codec.constant(0) or codec.first
-            yield from ((item(value, literal(k + 1), empty), codec) for k in range(typ.capacity))
+            yield from ((item(value, literal(k + 1), codec.blank), codec) for k in range(typ.capacity))
         case FifoType():
             yield value, Codec(Code.QUEUE, typ.element_type)
         case UnionType():

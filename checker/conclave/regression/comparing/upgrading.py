@@ -34,6 +34,17 @@ class Release(NamedTuple):
     parameters: Mapping[str, Any]
 
 
+def with_own_parameters[V](
+    versions: Sequence[V], old: Mapping[str, Any], new: Mapping[str, Any]
+) -> list[tuple[V, Mapping[str, Any]]]:
+    """Give ``old`` to the first version and ``new`` to the last. With either, one version stands for both."""
+    if len(versions) == 1 and (old or new):
+        versions = [*versions, *versions]
+    if len(versions) < 2:
+        raise UsageError("give two or more versions, the oldest first, or one model with --old NAME=VALUE")
+    return [(versions[0], old), *((version, {}) for version in versions[1:-1]), (versions[-1], new)]
+
+
 @dataclass(frozen=True)
 class UpgradeRow:
     """is_repeated: the result is that of the row above, whose violation this row has, too."""
