@@ -63,7 +63,7 @@ def test_the_models_of_the_guide_are_accepted(checker: str, tmp_path: Path) -> N
     top = HERE.parent.parent
     for page in (top / "README.md", *(top / "docs" / f"{name}.md" for name in GROUPS["Guide"].split())):
         for block in re.findall(r"^```python\n(.*?)^```$", page.read_text(), re.S | re.M):
-            if "from conclave" in block and re.search("^class ", block, re.M) and page.stem != "programs":
+            if "from conclave" in block and re.search("^class ", block, re.M):
                 (tmp_path / f"block_{len([*tmp_path.iterdir()])}.py").write_text(block)
                 if named := re.match(r"# (\w+\.py)\n", block):  # a later block may import it, or replace it
                     (tmp_path / named[1]).write_text(block)
