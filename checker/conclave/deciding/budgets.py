@@ -49,7 +49,7 @@ RESERVED_BYTES = 180 << 20
 """The part of ``--memory`` that a search leaves to Python, the compilers and the proofs of reductions."""
 MIN_SEARCH_BYTES = 100 << 20
 """The reserve leaves a search this much. So a limit that is too low for both applies to the search alone."""
-STARTUP_BYTES = 100 << 20
+STARTUP_BYTES = 120 << 20  # the command has up to 100 by then, depending on how the libraries are mapped
 """What a process has beyond this when a check begins belongs to the caller of the API, and does not count."""
 EVICTION_MARGIN_BYTES = 30 << 20
 """Tasks are evicted this far below the limit, since the processes grow between two polls."""
