@@ -1,4 +1,8 @@
-"""``conclave new NAME``: create a starter model with a suite and a test."""
+"""``conclave new NAME``: create a starter model with a suite and a test.
+
+The files come from ``new_election/``, from an example, or from a shipped model (``new_copy.py``).
+No existing file is replaced, and either all new ones are written or none.
+"""
 
 import argparse
 import contextlib
