@@ -10,6 +10,7 @@ from typing import Any
 import pytest
 
 from conclave.command.main import main
+from tests.editing import edited
 
 LEADS = "no action. I am (a), the leader with the lock"
 FOLLOWS = "no action. I am ({}), a secondary, and following a leader ({})"
@@ -103,7 +104,7 @@ def test_a_takeover_during_a_demotion(explain: Any, ends: int, is_reported: bool
 
 def test_two_primaries_that_only_the_clocks_could_excuse_get_no_verdict(explain: Any) -> None:
     a = [(0, LEADS), (32, LEADS), (33, f"demoted {NO_DCS}"), (50, FOLLOWS.format("a", "b"))]
-    b = [(0, FOLLOWS.format("b", "a")), (31, TAKES), (50, LEADS.replace("(a)", "(b)"))]
+    b = [(0, FOLLOWS.format("b", "a")), (31, TAKES), (50, edited(LEADS, "(a)", "(b)"))]
     result = explain("patroni", a=a, b=b)
     assert result["findings"][0].startswith("a and b lead at once")
     assert result["status"] == 2
