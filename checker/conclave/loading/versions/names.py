@@ -14,7 +14,7 @@ from conclave.language.faults.upgrades import RELEASES, releases_of
 from conclave.language.model import Model
 from conclave.loading.versions.git import git
 from conclave.loading.versions.merging import MERGE, Merge
-from conclave.loading.versions.old_tree import Finder, ModelVersion, OldTree, load_version
+from conclave.loading.versions.old_tree import Finder, ModelVersion, OldTree, load_version, root_of_repository
 from conclave.loading.versions.paths import ARROW, names_revision, split_revision
 from conclave.loading.versions.version import Version
 
@@ -33,7 +33,7 @@ def find_version(name: str, find_model: Finder) -> ModelVersion:
     if not names_revision(name):
         return ModelVersion("", find_model(name))
     revision, path = split_revision(name)
-    commit = git(Path(), "rev-parse", "--revs-only", "--end-of-options", revision)
+    commit = git(root_of_repository(path.partition(":")[0]), "rev-parse", "--revs-only", "--end-of-options", revision)
     return _of_revision(name, find_model, commit, os.path.abspath(path))
 
 

@@ -144,9 +144,8 @@ class OldTree:
 
 
 @contextmanager
-def old_tree(revision: str) -> Iterator[OldTree]:
-    """Unpack ``revision`` of the enclosing repository for the duration of the block. May raise ``UsageError``."""
-    root = root_of_repository()
+def old_tree(revision: str, root: Path) -> Iterator[OldTree]:
+    """Unpack ``revision`` of the repository at ``root`` for the duration of the block. May raise ``UsageError``."""
     with TemporaryDirectory(prefix="conclave-") as directory:
         tree = OldTree(revision, root, Path(directory).resolve())
         unpack(root, revision, tree.folder)
@@ -250,7 +249,7 @@ def load_version(name: str, find_model: Finder) -> Iterator[ModelVersion]:
         yield ModelVersion(name, find_model(name))
         return
 
-    with old_tree(revision) as tree:
+    with old_tree(revision, root_of_repository(file)) as tree:
         old = tree.old_path(file)
         if old is None or not old.is_file():
             raise UsageError(f"there is no {file} in {revision}")
@@ -259,8 +258,11 @@ def load_version(name: str, find_model: Finder) -> Iterator[ModelVersion]:
         yield ModelVersion(name, model, tree)
 
 
-def root_of_repository() -> Path:
-    return Path(git(Path(), "rev-parse", "--show-toplevel").removesuffix("\n")).resolve()
+def root_of_repository(path: Path | str = ".") -> Path:
+    """Return the innermost repository that holds a path, which need not exist any more."""
+    real = Path(path).resolve()
+    folder = next(one for one in (real, *real.parents) if one.is_dir())
+    return Path(git(folder, "rev-parse", "--show-toplevel").removesuffix("\n")).resolve()
 
 
 def files_in(root: Path, pattern: str) -> list[Path]:

@@ -123,7 +123,7 @@ class ChangedModels:
 
     @cached_property
     def _tree(self) -> OldTree:
-        return self._stack.enter_context(old_tree(self._revision))
+        return self._stack.enter_context(old_tree(self._revision, self.root))
 
     def _versions_in_file(
         self, file: Path, removed: dict[tuple[Path, str], type[Model]]
