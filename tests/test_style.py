@@ -151,9 +151,26 @@ def test_an_edit_of_a_text_fails_if_it_matches_nothing() -> None:
         edited("a a a", "c", "b")
 
 
+def builds_a_command(node: ast.AST) -> bool:
+    """Whether it puts a value into a command of ours, or joins the words of one."""
+    if isinstance(node, ast.List):
+        return ast.unparse(node).startswith(("['conclave', '", "['conclave', s"))
+    commands = "run|check|replay|faults|diff|upgrade|settings|failover|mutate|export|explore|explain|graph|chance|serve"
+    return isinstance(node, ast.JoinedStr) and bool(re.search(rf"conclave ({commands})( -\S+)* {{", ast.unparse(node)))
+
+
+def test_one_function_writes_each_command() -> None:
+    """Call ``command_line``, which quotes. The gallery has only the names of shipped models."""
+    places = places_of(builds_a_command, r"conclave[ '\"]", PACKAGE)
+    assert [place for place in places if "manual/gallery.py" not in place] == []
+
+
 @pytest.mark.parametrize(
     ("source", "rule", "is_wrong"),
     [
+        ("f'try conclave check --record {suite}'", builds_a_command, True),
+        ("shlex.join(['conclave', 'run', name])", builds_a_command, True),
+        ("f'{problem}: use conclave run'", builds_a_command, False),
         ("from tests.laws.test_cases import VERDICTS", imports_a_test_file, True),
         ("from tests.laws import question, test_cases", imports_a_test_file, True),
         ("from .test_cases import VERDICTS", imports_a_test_file, True),

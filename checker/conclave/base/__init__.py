@@ -15,6 +15,7 @@ Start with ``errors.py`` and ``deadline.py``, which are used everywhere.
   ``ray_streams.py`` does so in the background.
 * ``coroutine.py`` stands in for a worker if nothing may be forked. ``process_memory.py`` measures what processes use.
 * Files are replaced in one step (``replace_file.py``), and an output replaces only its own kind (``outputs.py``).
+  ``checksum.py`` tells whether a user has edited one. ``commands.py`` writes each command that users may paste.
 * A result is cached under a digest of everything that it depends on (``cache.py``).
 * ``exact.py`` computes with times without rounding, and ``open_time.py`` with times that have a range of values.
   ``form_text.py`` writes such times as sums.

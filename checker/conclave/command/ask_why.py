@@ -6,6 +6,7 @@ from dataclasses import dataclass, replace
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
+from conclave.base.commands import command_line
 from conclave.base.errors import UsageError
 from conclave.base.extras import extra
 
@@ -149,7 +150,7 @@ def reply_rows(reply: Reply, width: int, verbose: bool = False, replay_arguments
             rows += (_FACT_INDENT + row for row in finding_rows(facts, width - len(_FACT_INDENT)))
     if answer.further:
         first, *others = answer.further
-        command = shlex.join(["conclave", "replay", *replay_arguments, "--why", first])
+        command = command_line("replay", *replay_arguments, "--why", first)
         rows.append(printable(f"  To go on: {command}"))  # A command is never wrapped, so that it can be pasted.
         if others:
             options = ", ".join(f"--why={shlex.quote(question)}" for question in others)

@@ -8,13 +8,13 @@ What cannot be compared is listed with the reason, and an unknown result fails l
 
 import argparse
 import re
-import shlex
 from collections.abc import Iterator, Sequence
 from contextlib import ExitStack, suppress
 from itertools import chain
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
+from conclave.base.commands import command_line
 from conclave.base.errors import ConclaveError, UsageError
 from conclave.base.numerals import plural
 from conclave.base.outputs import FileKind
@@ -124,7 +124,7 @@ def _can_be_upgraded(change: VersionChange) -> bool:
 
 def _upgrade_command(args: argparse.Namespace) -> str:
     settings = ((f"--{side}", one) for side in ("old", "new") for one in getattr(args, f"{side}_settings"))
-    return shlex.join(["conclave", "upgrade", args.old, args.new, *args.parameters, *chain(*settings)])
+    return command_line("upgrade", args.old, args.new, *args.parameters, *chain(*settings))
 
 
 def _exit_status(changes: Sequence[VersionChange], skipped: Sequence[NotCompared], is_since: bool) -> int:

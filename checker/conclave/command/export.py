@@ -1,11 +1,12 @@
 """``conclave export MODEL [name=value ...] --output FOLDER``: write one configuration as TLA+, for TLC to check."""
 
 import argparse
-import shlex
 from collections.abc import Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING
 
+from conclave.base.checksum import is_intact, with_checksum
+from conclave.base.commands import command_line
 from conclave.base.deadline import Deadline
 from conclave.base.errors import UsageError
 from conclave.base.outputs import FileKind, check_output, write_output
@@ -58,14 +59,14 @@ def run(args: argparse.Namespace) -> int:
     except OSError as problem:
         raise UsageError(f"--output {folder} cannot be made: {problem.strerror}") from None
     for name in files:
-        check_output(folder / name, FileKind.TLA)
+        _require_unedited(folder / name)
     for name, text in files.items():
-        write_output(folder / name, text, FileKind.TLA)
+        write_output(folder / name, with_checksum(text, "\\* conclave export"), FileKind.TLA)
 
     module = folder / f"{exported.name}.tla"
     print(f"{result.title}: written to {module}\n")
     first, *others = exported.configurations
-    print(shlex.join(["java", "-cp", "tla2tools.jar", "tlc2.TLC", "-deadlock", "-config", first.file, str(module)]))
+    print(command_line("-cp", "tla2tools.jar", "tlc2.TLC", "-deadlock", "-config", first.file, module, program="java"))
     print(labeled("expect", _expectation(first, result)))
     if others:  # TLC stops at its first violation
         print(labeled("then", *(f"with {one.file}, {_expectation(one, result)}" for one in others)))
@@ -73,6 +74,14 @@ def run(args: argparse.Namespace) -> int:
     if exported.left_out:
         print(labeled("left out", *(f"{name}: {reason}" for name, reason in exported.left_out.items())))
     return EXIT_OK
+
+
+def _require_unedited(path: Path) -> None:
+    """Users add their own properties to an export. One without a checksum may have such edits, too."""
+    check_output(path, FileKind.TLA)
+    if path.is_file() and (text := path.read_text("utf-8", "replace")) and not is_intact(text):
+        remedy = "name another folder with --output, or remove this file"
+        raise UsageError(f"the export would replace {path}, which may have been edited: {remedy}")
 
 
 def checked_export(model: Model, name: str, properties: Sequence[str], seconds: float | None) -> tuple[Run, Export]:

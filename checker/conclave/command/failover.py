@@ -6,13 +6,13 @@ The exit status is 0 only if each row has all its runs, a fault has struck in ea
 
 import argparse
 import json
-import shlex
 import sys
 from collections.abc import Iterator, Sequence
 from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING
 
+from conclave.base.commands import command_line
 from conclave.base.deadline import Cause, Deadline, GaveUp, OutOfTime
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.outputs import FileKind
@@ -112,7 +112,7 @@ def _save(args: argparse.Namespace, rows: Sequence[Row]) -> None:
         print(f"conclave: {problem}; conclave run with --save looks for one", file=sys.stderr)
     elif write_file(args.save, found.saved.text(Path(args.save).parent), FileKind.SAVED_RUN):
         remark = "" if found.is_counterexample else f", but does not refute {found.saved.property} by itself"
-        command = f"conclave replay {shlex.quote(args.save)}"
+        command = command_line("replay", Path(args.save))
         print(f"saved a run that {found.failure.words}{remark}: {command}", file=sys.stderr)
 
 

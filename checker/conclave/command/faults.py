@@ -11,6 +11,7 @@ from dataclasses import asdict
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
+from conclave.base.commands import command_line
 from conclave.base.deadline import Deadline
 from conclave.base.errors import UsageError
 from conclave.base.outputs import FileKind, check_output
@@ -142,7 +143,7 @@ def _check_suite_target(args: argparse.Namespace) -> None:
     if path.suffix != ".toml":
         raise UsageError(f"--suite {args.suite}: the name of a suite ends in .toml")
     if path.exists():
-        remedy = f"name a new file, or renew its results with conclave check --record {args.suite}"
+        remedy = f"name a new file, or renew its results with {command_line('check', '--record', path)}"
         raise UsageError(f"--suite {args.suite} exists: {remedy}")
     check_output(path, FileKind.NEW_SUITE, "--suite")
 
@@ -158,10 +159,10 @@ def _write_suite(name: str, table: FaultTable, question: FaultTableQuestion) -> 
 
     if not write_file(name, suite_text(table, question, Path(name)), FileKind.NEW_SUITE):
         return
-    print(f"wrote {name}; conclave check {name} checks it", file=sys.stderr)
+    print(f"wrote {name}; {command_line('check', Path(name))} checks it", file=sys.stderr)
     if missing:
         print(f"these searches have not ended, so other engines guard them: {', '.join(missing)}", file=sys.stderr)
-        print(f"record their results first: conclave check {name} --record", file=sys.stderr)
+        print(f"record their results first: {command_line('check', Path(name), '--record')}", file=sys.stderr)
 
 
 def table_as_dict(model: str, table: FaultTable) -> dict[str, Any]:

@@ -13,6 +13,7 @@ from importlib.util import find_spec
 from keyword import iskeyword
 from pathlib import Path
 
+from conclave.base.commands import command_line
 from conclave.base.errors import UsageError
 from conclave.command.common import EXIT_OK, Subcommands
 from conclave.command.new_copy import SHORT_FORMS, copy_of
@@ -85,8 +86,8 @@ def _write_model(module: str, class_name: str) -> None:
     _create(texts, Path(), module, class_name)
 
     written = {file.format(module): purpose for file, purpose in _FILES.items()}
-    _introduce(written, f"{module}.toml", f"{module}.py n=3 crashes=1 --watch")
-    print(f"  pytest test_{module}.py")
+    _introduce(written, f"{module}.toml", [f"{module}.py", "n=3", "crashes=1", "--watch"])
+    print(f"  {command_line(f'test_{module}.py', program='pytest')}")
 
 
 def _copy_short_form(algorithm: str, module: str) -> None:
@@ -95,7 +96,7 @@ def _copy_short_form(algorithm: str, module: str) -> None:
         raise UsageError(f"{file} is there already: choose another name, or remove it")
     _require_unused_module(module)
     _create_all({file: copy_of(algorithm).encode()})
-    print(f"{file}  the short form of {algorithm}\n\nTry:\n  conclave run {file} n=3")
+    print(f"{file}  the short form of {algorithm}\n\nTry:\n  {command_line('run', file, 'n=3')}")
 
 
 def _write_executable(language: str, module: str, class_name: str) -> None:
@@ -107,7 +108,7 @@ def _write_executable(language: str, module: str, class_name: str) -> None:
     texts, purposes = folder_templates(language)
     _create(texts, Path(module), module, class_name)
     written = {f"{module}/{file.format(module)}": purpose for file, purpose in purposes.items()}
-    arguments = f"{module}/check_{module}.py n=3 crashes=1 restarts=1 durable=false"
+    arguments = [f"{module}/check_{module}.py", "n=3", "crashes=1", "restarts=1", "durable=false"]
     _introduce(written, f"{module}/{module}.toml", arguments)
 
 
@@ -142,19 +143,19 @@ def _create_all(contents: dict[Path, bytes]) -> None:
         raise UsageError(f"no file is written: {place}{problem.strerror}; try again when that is fixed") from None
 
 
-def _introduce(written: dict[str, str], suite: str, run_arguments: str) -> None:
+def _introduce(written: dict[str, str], suite: str, run_arguments: list[str]) -> None:
     """List the suite in the project. Print the files with their purposes, and the commands to try."""
-    check = "conclave check"
+    check = command_line("check")
     note = ""
     try:
         written = written | _list_in_project(suite)
     except UsageError as problem:
-        check += f" {suite}"
+        check = command_line("check", suite)
         note = f"\n\nnote: {problem}\nFor conclave check without arguments, add the suite to suites in [tool.conclave]."
 
     width = max(map(len, written))
     print("\n".join(f"{file:<{width}}  {purpose}" for file, purpose in written.items()) + note)
-    print(f"\nTry:\n  conclave run {run_arguments}\n  {check}")
+    print(f"\nTry:\n  {command_line('run', *run_arguments)}\n  {check}")
 
 
 def _list_in_project(suite: str) -> dict[str, str]:
@@ -184,7 +185,7 @@ def _write_examples(folder: Path) -> int:
     for target in contents:
         print(target)
 
-    print(f"\nTry:\n  conclave run {folder}/classics.py:Bully n=3 crashes=1")
+    print(f"\nTry:\n  {command_line('run', folder / 'classics.py:Bully', 'n=3', 'crashes=1')}")
     return EXIT_OK
 
 

@@ -5,11 +5,11 @@ each that applies.
 """
 
 import argparse
-import shlex
 from collections.abc import Collection, Iterator
 from dataclasses import replace
 from itertools import islice
 
+from conclave.base.commands import command_line
 from conclave.command.common import options_to_repeat
 from conclave.command.show import counterexamples
 from conclave.command.show_unknown import minor_properties, run_command, unknown_command
@@ -77,12 +77,11 @@ def _wider_checks(args: argparse.Namespace, result: Run, shown: Run) -> Iterator
 def replay_command(violation: Verdict, arguments: list[str], has_all_steps: bool) -> str:
     """Return the command that asks about a counterexample or, if there is no question, shows all its values."""
     assert violation.trace is not None
-    command = ["conclave", "replay", *arguments]
     if violation.next_question and not Traits.of(violation.trace.model).holds_objects:
         question = violation.next_question
         option = [f"--why={question}"] if question.startswith("-") else ["--why", question]
-        return printable(shlex.join([*command, *option]))
-    return "" if has_all_steps else f"to see each step with its values: {shlex.join([*command, '--all'])}"
+        return printable(command_line("replay", *arguments, *option))
+    return "" if has_all_steps else f"to see each step with its values: {command_line('replay', *arguments, '--all')}"
 
 
 def _further_faults(args: argparse.Namespace, result: Run) -> Iterator[str]:
@@ -98,7 +97,7 @@ def _further_faults(args: argparse.Namespace, result: Run) -> Iterator[str]:
         finding = "to try one fault of each kind"
     if untried.is_faultless:
         selection = [word for name in args.property for word in ("--property", name)]
-        yield f"{finding}: {shlex.join(['conclave', 'faults', args.model, *args.parameters, *selection])}"
+        yield f"{finding}: {command_line('faults', args.model, *args.parameters, *selection)}"
     elif not command:
         yield untried.text
 
@@ -116,5 +115,5 @@ def _wider_limits(args: argparse.Namespace, result: Run) -> str:
     else:
         return ""
     options = options_to_repeat(argparse.Namespace(**vars(args) | changes))
-    command = shlex.join(["conclave", "run", args.model, *args.parameters, *options])
+    command = command_line("run", args.model, *args.parameters, *options)
     return f"to search beyond the limits of {BOUNDED_SIGN}: {command}"

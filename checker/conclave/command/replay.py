@@ -8,12 +8,12 @@ so that a question with a step's number means what the user has seen. There is n
 import argparse
 import json
 import os
-import shlex
 import sys
 from dataclasses import replace
 from pathlib import Path
 from typing import TYPE_CHECKING
 
+from conclave.base.commands import command_line
 from conclave.base.deadline import Deadline
 from conclave.base.errors import UsageError
 from conclave.base.extras import extra
@@ -125,9 +125,8 @@ def _replay(args: argparse.Namespace) -> int:
         )
         print(f"{title}\n\n{_violation_text(args, verdict, f'{saved.property}: {answer}', has_run=not is_known)}")
     else:
-        parameters = [f"{key}={text}" for key, text in result.parameters.items()]
         saving = ["--save", file] if misfit and file else []
-        search = shlex.join(["conclave", "run", name, *parameters, "--property", saved.property, *saving])
+        search = command_line("run", name, result.parameters, "--property", saved.property, *saving)
         causes = _causes_of_misfit(cls, saved) if misfit else []
         lines = "\n".join(wrap_text(line, "  ") for line in [reason, *causes])
         print(f"{title}\n\n{saved.property}: {answer}\n{lines}\n\nto check all runs: {search}")

@@ -20,6 +20,7 @@ from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
+from conclave.base.commands import command_line
 from conclave.base.deadline import Cause, Deadline, GaveUp, deferring_first_ctrl_c, time_limit
 from conclave.base.errors import UsageError
 from conclave.base.extras import extra
@@ -464,7 +465,7 @@ def save_counterexample(result: Run, file: str) -> None:
     _, shown = counterexamples(result, everything=False, printed=())
     if shown and has_counterexample(shown[0]):
         if write_file(file, save(result, shown[0]).text(Path(file).parent), FileKind.SAVED_RUN):
-            command = f"conclave replay {shlex.quote(file)}"
+            command = command_line("replay", Path(file))
             print(f"saved the counterexample to {shown[0].property}: {command}", file=sys.stderr)
     else:
         print(f"conclave: no counterexample to write into {file}", file=sys.stderr)

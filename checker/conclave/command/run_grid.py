@@ -7,7 +7,6 @@ unless it is about all of them.
 import argparse
 import json
 import re
-import shlex
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import suppress
@@ -15,6 +14,7 @@ from dataclasses import replace
 from functools import partial
 from typing import Any
 
+from conclave.base.commands import command_line
 from conclave.base.errors import UsageError
 from conclave.base.extras import extra
 from conclave.base.numerals import plural
@@ -140,11 +140,11 @@ def _table_of_counts(args: argparse.Namespace, grid: Grid) -> Iterator[str]:
     )
     missing = next((cell for cell in cells if cell.run is not None and not cell.is_counted), None)
     if missing is not None and missing.run is not None:
-        command = ["conclave", "run", grid.model, "--count-messages", *options_to_repeat(args)]
+        options = ["--count-messages", *options_to_repeat(args)]
         yield f"?: not counted; each row has at most {args.seconds:g} s (--seconds)"
-        yield f"  without that limit: {shlex.join([*command[:3], *missing.assignments, *command[3:]])}"
+        yield f"  without that limit: {command_line('run', grid.model, *missing.assignments, *options)}"
         if missing.run.model.parameters.get("initiators") == ():
-            yield f"  with fewer runs: {shlex.join([*command[:3], *grid.assignments, 'initiators=1', *command[3:]])}"
+            yield f"  with fewer runs: {command_line('run', grid.model, *grid.assignments, 'initiators=1', *options)}"
 
 
 def _table(grid: Grid) -> Iterator[str]:
@@ -189,7 +189,7 @@ def _remarks(args: argparse.Namespace, grid: Grid, verbose: bool) -> Iterator[st
     yield from _grouped(cells, _warnings)
     if (border := grid.at_border()) is not None:
         options = options_to_repeat(args, border.failures[0].property)
-        yield f"a counterexample: {shlex.join(['conclave', 'run', grid.model, *border.assignments, *options])}"
+        yield f"a counterexample: {command_line('run', grid.model, *border.assignments, *options)}"
     yield from _untried(args, grid, holding)
 
 

@@ -6,7 +6,6 @@ that repeats each failure. Nothing is judged here: whether a result is as expect
 so that "all as expected" claims no more than was checked. ``result_as_dict`` has the same for ``--json``.
 """
 
-import shlex
 from collections import Counter
 from collections.abc import Sequence
 from dataclasses import asdict, replace
@@ -15,6 +14,7 @@ from pathlib import Path
 from textwrap import indent
 from typing import Any, NamedTuple
 
+from conclave.base.commands import command_line
 from conclave.base.numerals import format_count, plural
 from conclave.base.text import join_clauses
 from conclave.command.as_json import run_as_dict, verdict_as_dict
@@ -137,7 +137,8 @@ class SuiteTable:
         for result in failed:
             print(f"  {result.configuration.suite.stem}: {result.configuration.name}")
             if result.run is not None:
-                print(f"      conclave run {result.run.title}{_run_options(result.configuration)}")
+                options = _run_options(result.configuration)
+                print(f"      {command_line('run', result.run.name, result.run.parameters, *options)}")
 
         if any(r.as_checked.engine != EXPLORER and _has_new_unknown(r) for r in failed):
             print("To leave out a property that stays unknown, name the others in the suite: only = [...]")
@@ -146,10 +147,10 @@ class SuiteTable:
 
         # Recording is suggested only for the user's own suites, not for the shipped ones.
         recordable = {r.configuration.suite for r in failed if _can_be_recorded(r)}
-        paths = [str(suite) for suite in sorted(recordable - {*suite_files()})]
+        paths = sorted(recordable - {*suite_files()})
         if paths and not self._is_recording:
             large = ["--large"] * any(r.configuration.large for r in failed)
-            command = shlex.join(["conclave", "check", *paths, "--record", *large])
+            command = command_line("check", *paths, "--record", *large)
             print(f"If the new results are right, record them: {command}")
 
 
@@ -208,7 +209,7 @@ def _has_new_unknown(checked: SuiteResult) -> bool:
     return not checked.configuration.only and any(not v.is_final and not is_unrefuted(v) for v in verdicts)
 
 
-def _run_options(config: Configuration) -> str:
+def _run_options(config: Configuration) -> list[str]:
     words = []
     if config.engine not in (EXPLORER, AUTO):
         words += ["--engine", config.engine]
@@ -220,7 +221,7 @@ def _run_options(config: Configuration) -> str:
     words += ["--settled"] * config.settled
     words += ["--require-proof"] * config.require_proof
     words += [word for name in config.only for word in ("--property", name)]
-    return f" {shlex.join(words)}".rstrip()
+    return words
 
 
 def _show_totals(results: Sequence[SuiteResult], seconds: float) -> None:

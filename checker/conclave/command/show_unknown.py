@@ -5,11 +5,11 @@
 
 import argparse
 import math
-import shlex
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, replace
 from typing import Self
 
+from conclave.base.commands import command_line
 from conclave.base.deadline import Cause
 from conclave.base.exact import exact_text
 from conclave.base.text import Text, parts_of
@@ -148,7 +148,7 @@ class _Command:
 
     def __str__(self) -> str:
         words = [word for option in self.options for word in option]
-        return shlex.join(["conclave", "run", self.model, *self.settings, *words])
+        return command_line("run", self.model, *self.settings, *words)
 
 
 def _foreign_flags(engine: str) -> set[str]:

@@ -1,9 +1,9 @@
 """The words of ``conclave upgrade``: a row for each check, the first counterexample, and the stricter rollouts."""
 
-import shlex
 from collections.abc import Collection, Sequence
 from typing import Any
 
+from conclave.base.commands import command_line
 from conclave.command.as_json import run_as_dict
 from conclave.command.show import PARAGRAPH, counterexample_text
 from conclave.command.show_scope import scope_text
@@ -60,10 +60,9 @@ def ending_text(title: str, result: Run, shown: Verdict | None, is_kept: bool, p
     parts = [""]
     if shown is not None and shown.trace is not None:
         parts.append(counterexample_text(shown, opening=f'This run violates {shown.property} in the row "{title}".'))
-    settings = (f"{name}={value}" for name, value in result.parameters.items())
     options = [word for name in properties for word in ("--property", name)]
     options += ["--wider", str(shown.widening)] if shown is not None and shown.widening > 1 else []
-    commands = ["conclave replay --all"] * is_kept + [shlex.join(["conclave", "run", result.name, *settings, *options])]
+    commands = ["conclave replay --all"] * is_kept + [command_line("run", result.name, result.parameters, *options)]
     lines = [scope_text(result, shown_verdicts(result, properties)), labeled("next", *commands)]
     return PARAGRAPH.join([*parts, "\n".join(filter(None, lines))])[1:]
 

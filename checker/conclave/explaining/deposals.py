@@ -4,10 +4,10 @@ Each finding is a replayed counterexample to *no deposal*. Its faults are then s
 a crash hides no other cause. All searches share one budget of work, and change no verdict.
 """
 
-import shlex
 from collections.abc import Collection, Iterator
 from dataclasses import replace
 
+from conclave.base.commands import command_line
 from conclave.base.deadline import Deadline, GaveUp
 from conclave.base.errors import ConclaveError
 from conclave.base.work import Allowance, spending
@@ -109,5 +109,4 @@ def _seconds_left(deadline: Deadline) -> float | None:
 
 
 def _command(request: Request, model: Model) -> str:
-    assignments = [f"{name}={value}" for name, value in shown_parameters(model).items()]
-    return shlex.join(["conclave", "run", request.name, *assignments, *_OPTION])
+    return command_line("run", request.name, shown_parameters(model), *_OPTION)

@@ -12,6 +12,7 @@ from fractions import Fraction
 from math import ceil, floor
 from typing import Any
 
+from conclave.base.commands import command_line
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.exact import as_fraction, exact, exact_text
 from conclave.language.classes.bytecode import is_user_class
@@ -131,7 +132,7 @@ def _lack_of_unit(cls: Any) -> str:
     if not is_user_class(cls) or hasattr(cls, "__conclave_implementations__"):
         from conclave.language.timed_variants import timed_variants
 
-        hints = (f"\n    the model {name} takes real times: conclave list {name}" for name in timed_variants(cls))
+        hints = (f"\n    the model {one} takes real times: {command_line('list', one)}" for one in timed_variants(cls))
         return f"{model} has no unit of time: give a bare number, as conclave list describes it{''.join(hints)}"
     if declared is None:
         return f'{model} declares none: give a bare number, or write {TIME_UNIT} = "ms" (or "s") in the class'

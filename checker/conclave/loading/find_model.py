@@ -18,6 +18,7 @@ from contextlib import redirect_stdout
 from pathlib import Path
 from types import ModuleType
 
+from conclave.base.commands import command_line
 from conclave.base.deadline import GaveUp
 from conclave.base.errors import ConclaveError, InternalError, ModelMistake, Position, UsageError
 from conclave.language.classes.declarations import MODEL_BUILDERS
@@ -89,7 +90,7 @@ def find_model(name: str) -> type[Model]:
 
             return find_versions(name, find_model)
     if name.endswith(".toml"):
-        raise UsageError(f"{name} is a suite, not a model: conclave check {name} checks it")
+        raise UsageError(f"{name} is a suite, not a model: {command_line('check', name)} checks it")
 
     if re.fullmatch(r"\w+=[^/.]*", name):
         raise UsageError(f"{name} is a parameter, not a model: name the model first, and its parameters after it")

@@ -99,3 +99,22 @@ def test_it_replaces_its_own_files_and_no_others(capsys, tmp_path):
     module.write_text("---- MODULE Bully ----\n====\n")
     assert main(["export", "bully", "--output", "out/tla"]) == 2
     assert "is not an export to TLA+" in capsys.readouterr().err and module.read_text().startswith("----")
+
+
+@pytest.mark.parametrize("file", ["Bully.tla", "Bully.cfg"])
+@pytest.mark.parametrize("edit", [lambda text: text + "\\* mine\n", lambda text: re.sub(r".*Checksum.*\n", "", text)])
+def test_it_keeps_an_export_that_may_have_been_edited(capsys, tmp_path, file, edit):
+    exported(capsys, "bully n=2")
+    folder = tmp_path / "out/tla"
+    (folder / file).write_text(edit((folder / file).read_text()))
+    before = {path: path.read_text() for path in folder.iterdir()}
+    assert main(["export", "bully", "n=2", "crashes=1", "--output", "out/tla"]) == 2
+    assert f"{file}, which may have been edited" in capsys.readouterr().err
+    assert {path: path.read_text() for path in folder.iterdir()} == before
+
+
+def test_other_ends_of_lines_are_no_edit(capsys, tmp_path):
+    exported(capsys, "bully n=2")
+    module = tmp_path / "out/tla/Bully.tla"
+    module.write_text(module.read_text(), newline="\r\n")
+    assert main(["export", "bully", "n=2", "crashes=1", "--output", "out/tla"]) == 0

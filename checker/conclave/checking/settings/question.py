@@ -11,6 +11,7 @@ from fractions import Fraction
 from itertools import product
 from typing import Any
 
+from conclave.base.commands import command_line
 from conclave.base.deadline import Deadline
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.exact import as_fraction, exact
@@ -26,7 +27,7 @@ from conclave.engines.settings.polytope import Setting, point_of, setting_of
 from conclave.engines.settings.samples import round_setting
 from conclave.language.classes.referenced_names import reachable_names
 from conclave.language.model import Model
-from conclave.language.parameter_text import format_title, instantiate, parse_parameters, shown_parameters
+from conclave.language.parameter_text import instantiate, parse_parameters, shown_parameters
 from conclave.language.params import UNLIMITED
 from conclave.language.properties import Scope
 from conclave.language.time_values import as_intended
@@ -156,7 +157,7 @@ def _require_times(request: Request, box: Box) -> None:
         problem = f"{type(model).__name__} has no time, so no setting of a timeout makes it safe or unsafe"
         if (timed := f"{request.name}-timed") in shipped_models():
             faults = faults_to_add(instantiate(shipped_models()[timed], {}))
-            remedy = f"ask the model that has durations: conclave settings {format_title(timed, faults)}"
+            remedy = f"ask the model that has durations: {command_line('settings', timed, faults)}"
         elif request.name in shipped_models():
             remedy = "conclave list shows the models that have durations"
         else:

@@ -1,11 +1,11 @@
 """Reads the ranges of a question, such as ``wait=1..1000``, and writes the commands that belong to it."""
 
-import shlex
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from fractions import Fraction
 from typing import Any
 
+from conclave.base.commands import command_line
 from conclave.base.errors import UsageError
 from conclave.base.exact import exact, exact_text
 from conclave.language.model import Model
@@ -128,6 +128,5 @@ class Commands:
 
     def _command(self, changes: Mapping[str, str], properties: Sequence[str]) -> str:
         fixed = {name: text for name, text in self.fixed.items() if name not in changes}
-        assignments = (f"{name}={text}" for name, text in {**fixed, **changes}.items())
         options = (word for name in properties for word in ("--property", name.replace(" ", "_")))
-        return shlex.join(["conclave", "run", self.model, *assignments, *options])
+        return command_line("run", self.model, {**fixed, **changes}, *options)

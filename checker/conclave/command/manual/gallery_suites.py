@@ -5,6 +5,7 @@ from dataclasses import dataclass, replace
 from functools import cache
 from typing import Any
 
+from conclave.base.commands import command_line
 from conclave.command.manual.gallery_relatives import PLAIN, family_of, mistakes, shipped
 from conclave.language.faults.survived import survived_faults
 from conclave.regression.suites.suite import Configuration, read_suite, suite_files
@@ -31,8 +32,8 @@ class RunArguments:
 
     @property
     def command(self) -> str:
-        options = (f" --property {shlex.quote(name)}" for name in self.properties)
-        return f"conclave run {self.configuration}{''.join(options)}"
+        options = (word for name in self.properties for word in ("--property", name))
+        return command_line("run", self.name, *self.parameters, *options)
 
 
 @cache

@@ -4,7 +4,6 @@ Each configuration is a ``Row``. What all rows have in common stands once: in th
 row. A figure has the digits of its ``Estimate``.
 """
 
-import shlex
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
 from functools import partial
@@ -12,6 +11,7 @@ from math import isfinite
 
 import numpy as np
 
+from conclave.base.commands import command_line
 from conclave.base.deadline import Cause
 from conclave.base.exact import exact
 from conclave.base.numerals import format_count, plural
@@ -295,8 +295,7 @@ def _notes(times: FailoverTimes) -> Iterator[str]:
 
 def _command_for_worst_case(row: Row, times: FailoverTimes) -> str:
     experiment = times.experiment
-    added = (f"{name}={value}" for name, value in experiment.added.items())
     may_settle = not (experiment.is_cold or times.never_had_leader or times.two_leaders)
     is_settled = may_settle and not refusal_to_settle(Request(experiment.model), AUTO)
     options = ["--settled"] * is_settled + ["--property", "uniqueness" if times.two_leaders else "recovery"]
-    return shlex.join(["conclave", "run", row.name, *row.assignments, *added, *options])
+    return command_line("run", row.name, *row.assignments, experiment.added, *options)

@@ -5,11 +5,11 @@ from what it uses. One fault that can happen is enough to keep most checks from 
 if several come together, so a model with clocks hears of each that is missing. No verdict depends on any of this.
 """
 
-import shlex
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cached_property
 
+from conclave.base.commands import command_line
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.extras import extra
 from conclave.deciding.questions import default_timing
@@ -102,7 +102,7 @@ class UntriedFaults:
     def command(self, subcommand: str, model: str, assignments: Sequence[str], options: Sequence[str] = ()) -> str:
         """Return the command that repeats a check with these parameters; empty if they add nothing."""
         completed = self.added_to(assignments)
-        return shlex.join(["conclave", subcommand, model, *completed, *options]) if completed != [*assignments] else ""
+        return command_line(subcommand, model, *completed, *options) if completed != [*assignments] else ""
 
     def as_dict(self) -> dict[str, object]:
         return {"text": self.text, "parameters": self.parameters, "no_fault": self.is_faultless}

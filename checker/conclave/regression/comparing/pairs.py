@@ -14,6 +14,7 @@ from itertools import chain
 from os.path import relpath
 from pathlib import Path
 
+from conclave.base.commands import command_line
 from conclave.base.deadline import Deadline
 from conclave.base.errors import ConclaveError, UsageError
 from conclave.deciding import budgets
@@ -263,7 +264,8 @@ class VersionPair:
         if old != new and not self._options.parameters:
             before, after = (" ".join(self._assignments(faults)) for faults in (old, new))
             title = f'{self._name}: survives has changed from "{before}" to "{after}"'
-            yield NotCompared(SkipReason.UNKNOWN, title, f"conclave faults {self._new.name} checks the new faults")
+            remedy = f"{command_line('faults', self._new.name)} checks the new faults"
+            yield NotCompared(SkipReason.UNKNOWN, title, remedy)
 
     def _for_unrun_code(self, compared: Sequence[_Compared]) -> Iterator[VersionChange | NotCompared]:
         changed = unrun = self._changed_statements(compared)

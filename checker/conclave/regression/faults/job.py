@@ -10,6 +10,7 @@ from importlib import import_module
 from typing import Any
 
 from conclave.base.channel import Channel
+from conclave.base.commands import command_line
 from conclave.base.deadline import POLL_SECONDS, Cause, Deadline, without_deadlines
 from conclave.base.errors import NoEffect
 from conclave.base.numerals import plural
@@ -33,7 +34,7 @@ from conclave.language.timeouts.timing import TooManyTicks
 from conclave.language.timeouts.waits import without_fine_ticks
 from conclave.language.units import time_unit_of
 from conclave.loading.find_model import violated_by_mistake
-from conclave.regression.faults.rows import FaultRow, Violation, caveat_of, command_line, overall
+from conclave.regression.faults.rows import FaultRow, Violation, caveat_of, overall
 from conclave.regression.suites.single_check import has_single_check, single_check, unless_large
 from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.requests.progress import Progress

@@ -7,7 +7,6 @@ command prints these objects, and the Python interface returns them.
 """
 
 import builtins
-import shlex
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any, NoReturn
@@ -74,11 +73,6 @@ def _listed(names: Sequence[str]) -> str:
         return ", ".join(names)
     named = [name for name in names if name in _HEADLINES and name != "agreement"] or names[: _MAX_NAMED - 1]
     return f"{', '.join(named)} and {len(names) - len(named)} more"
-
-
-def command_line(subcommand: str, model: str, parameters: Mapping[str, str], *options: str) -> str:
-    assignments = (f"{name}={value}" for name, value in parameters.items())
-    return shlex.join(["conclave", subcommand, model, *assignments, *options])
 
 
 @dataclass(frozen=True)

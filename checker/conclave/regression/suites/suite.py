@@ -42,7 +42,6 @@ A suite is a TOML file::
 """
 
 import re
-import shlex
 from collections import Counter
 from collections.abc import Callable, Sequence
 from contextlib import suppress
@@ -51,6 +50,7 @@ from functools import lru_cache, partial
 from pathlib import Path
 from typing import Any
 
+from conclave.base.commands import command_line
 from conclave.base.errors import Position, UsageError
 from conclave.base.is_file import is_file
 from conclave.base.version import VERSION, is_version, version_key
@@ -187,7 +187,7 @@ class Configuration:
 
     @property
     def record_command(self) -> str:
-        return shlex.join(["conclave", "check", str(self.suite), "--record", *["--large"] * self.large])
+        return command_line("check", self.suite, "--record", *["--large"] * self.large)
 
     @property
     def line(self) -> int:
@@ -277,9 +277,9 @@ def find_suite(name: str) -> Path:
         return path
 
     if path.suffix == ".py":
-        raise UsageError(f"{name} is a model, not a suite: conclave run {name} checks it")
+        raise UsageError(f"{name} is a model, not a suite: {command_line('run', name)} checks it")
     if path.is_dir():
-        raise UsageError(f"{name} is a folder, not a suite; conclave check {name} checks the suites in it")
+        raise UsageError(f"{name} is a folder, not a suite; {command_line('check', name)} checks the suites in it")
 
     by_name = {file.stem: file for file in suite_files()}
     if name not in by_name and name.partition("=")[0].isidentifier() and "=" in name:

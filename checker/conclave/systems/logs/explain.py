@@ -10,6 +10,7 @@ from functools import cached_property
 from itertools import islice, product
 from typing import Any
 
+from conclave.base.commands import command_line
 from conclave.base.errors import ModelMistake, NoEffect, UsageError
 from conclave.base.numerals import plural
 from conclave.language.data.counters import ABSOLUTE_SPREAD, map_counters
@@ -151,7 +152,7 @@ def parameters_for(model: type[Model], logs: Logs, chosen: Mapping[str, Any]) ->
         lack = "does not have its steps" if is_other else f"has no parameter {unknown[0]}"
         raise UsageError(
             f"these are logs of another system: {file} is one of {logs.format}, and {model.__name__} {lack}. "
-            f"Use conclave explain {logs.model}, or leave out the logs of other programs"
+            f"Use {command_line('explain', logs.model)}, or leave out the logs of other programs"
         )
 
     faults = {name: UNLIMITED for name, param in model.declared_parameters.items() if param.unlimited}

@@ -1,8 +1,8 @@
 """Says what the default engine has tried, and how to go on, if something is unknown."""
 
-import shlex
 from dataclasses import replace
 
+from conclave.base.commands import command_line
 from conclave.base.deadline import Cause
 from conclave.base.text import Summarized, Text
 from conclave.checking.adapters.auto.policy import Entrant, PortfolioPolicy
@@ -39,9 +39,8 @@ def _most_promising_command(result: Run, policy: PortfolioPolicy, unknown: list[
     for entrant in sorted(policy.entrants, key=_prospects, reverse=True):
         names = [name for name in wanted if name in entrant.decidable]
         if names and not entrant.ending and not _refuses(entrant, result.model):
-            parameters = [f"{name}={value}" for name, value in result.parameters.items()]
             selection = [word for name in names for word in ("--property", name)]
-            return shlex.join(["conclave", "run", result.name, *parameters, "--engine", entrant.name, *selection])
+            return command_line("run", result.name, result.parameters, "--engine", entrant.name, *selection)
     return None
 
 

@@ -3,24 +3,20 @@
 Users edit such files, so each carries a checksum, and only an unedited one is replaced.
 """
 
-import hashlib
 import keyword
 import os
-import re
 import sys
 from collections.abc import Iterable, Iterator
 from itertools import groupby
 from pathlib import Path
 from typing import TYPE_CHECKING
 
+from conclave.base.checksum import is_intact, with_checksum
 from conclave.base.errors import UsageError
 from conclave.base.outputs import FileKind, check_output, defer, try_output
 
 if TYPE_CHECKING:
     from conclave.engines.every_n.invariants.lemma_source import LemmaSource
-
-_CHECKSUM_WORDS = "# --lemmas does not replace this file once you have edited it. Checksum: "
-_CHECKSUM_LINE = re.compile(rf"^{re.escape(_CHECKSUM_WORDS)}(\w+)\n", re.MULTILINE)
 
 
 def check_lemma_file(path: Path, model: type) -> None:
@@ -30,7 +26,7 @@ def check_lemma_file(path: Path, model: type) -> None:
     if any(_file_of(cls.__module__) == path.resolve() for cls in model.__mro__):
         raise UsageError(f"--lemmas would replace the model in {path}: name another file")
     check_output(path, FileKind.LEMMAS, "--lemmas")
-    if _is_intact(_read(path)) is False:
+    if is_intact(_read(path)) is False:
         raise UsageError(f"--lemmas would replace {path}, which has been edited: name another file, or remove this one")
     if (file := _file_of(model.__module__)) and file.name == path.name and not _is_shipped(model.__module__):
         raise UsageError(f"{path} could not import the model, whose file has the same name: try {path.stem}_proof.py")
@@ -54,27 +50,17 @@ def write_lemma_file(path: Path, property_name: str, source: LemmaSource, guesse
     text = f"{title}\n{body}"
 
     # Files of earlier releases have no checksum, so they are known to be unedited only if they have this very text.
-    if (old := _read(path)) not in ("", text) and not _is_intact(old):
+    if (old := _read(path)) not in ("", text) and not is_intact(old):
         remedy = "name another file, or remove this one"
         defer(UsageError(f"--lemmas has kept {path}, which may have been edited: {remedy}"), path)
         return f"no lemmas are written: {path} has other ones"
-    if not try_output(path, f"{title}\n{_CHECKSUM_WORDS}{_checksum(text)}\n{body}", FileKind.LEMMAS):
+    if not try_output(path, with_checksum(text, "# --lemmas"), FileKind.LEMMAS):
         return f"no lemmas are written: {path} cannot be written"
     return f"the lemmas are in {path}: run that file with the same parameters, or copy its methods into the model"
 
 
 def _read(path: Path) -> str:
     return path.read_text("utf-8", "replace") if path.is_file() else ""
-
-
-def _is_intact(text: str) -> bool | None:
-    """Return whether a file matches its checksum, or None if it has none."""
-    line = _CHECKSUM_LINE.search(text)
-    return None if line is None else line[1] == _checksum(text.replace(line[0], "", 1))
-
-
-def _checksum(text: str) -> str:
-    return hashlib.sha256(text.encode()).hexdigest()[:12]
 
 
 def _file_of(module: str) -> Path | None:

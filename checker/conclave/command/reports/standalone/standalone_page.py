@@ -7,6 +7,7 @@ from os import PathLike
 from pathlib import Path
 from typing import Any
 
+from conclave.base.commands import command_line
 from conclave.base.errors import ConclaveError, UsageError
 from conclave.base.outputs import FileKind, write_output
 from conclave.checking.dispatch import check_with_open_sizes
@@ -19,7 +20,7 @@ from conclave.deciding.asking.memory_guard import within_memory
 from conclave.deciding.questions import first_question
 from conclave.language.diagnostics.warnings import warnings_of
 from conclave.language.model import Model
-from conclave.language.parameter_text import title_of
+from conclave.language.parameter_text import shown_parameters, title_of
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.timeouts.budget import budget_of
 from conclave.language.timeouts.competition import present_timing
@@ -146,10 +147,10 @@ class EmbeddedExplorer:
 
     def data(self, trace: Trace) -> dict[str, Any]:
         """Return the command and the steps that reproduce the trace in the page, for the report's script."""
-        title = self.run.title
+        parameters = self.run.parameters
         if any(timing(trace.model) != timing(self.run.model) for timing in (budget_of, present_timing)):
-            title = title_of(self.run.name, trace.model)
-        data: dict[str, Any] = {"command": f"conclave explore {title}"}
+            parameters = shown_parameters(trace.model)
+        data: dict[str, Any] = {"command": command_line("explore", self.run.name, parameters)}
         if self.page is not None and (run := self._simulator.trace_json(trace)):
             data |= {"page": self.element_id, **run}
         return data
