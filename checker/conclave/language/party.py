@@ -36,7 +36,7 @@ class Parties(Domain[int]):
         self.actor = actor
 
     def resolve(self, known: Mapping[str, Any], model: Any) -> PartyType:
-        start = _first_party_number(known, model)
+        start = node_numbers(known, model).stop
         for party in model.declared_parties.values():
             count = party_argument(party, "count", model)
             if party is self:
@@ -111,12 +111,10 @@ def Party(
     return Parties(name, count, crashes, restarts, actor=actor)
 
 
-def _first_party_number(known: Mapping[str, Any], model: Any) -> int:
+def node_numbers(known: Mapping[str, Any], model: Any) -> range:
     node = getattr(type(model), "Node", None)
-    if node is None:
-        return 0
-    node_type = as_domain(node).resolve(known, model)
-    return node_type.most + 1 if isinstance(node_type, IntType) else 0
+    node_type = None if node is None else as_domain(node).resolve(known, model)
+    return range(node_type.least, node_type.most + 1) if isinstance(node_type, IntType) else range(0)
 
 
 def party_argument(party: Parties, name: str, model: Any) -> int:

@@ -1,6 +1,6 @@
 """Symbolic execution of network operations: sending, inspecting and dropping messages in transit."""
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from functools import partial
 from itertools import permutations
 from typing import Any
@@ -10,10 +10,10 @@ from conclave.language.data.ever_sent import SentSetType
 from conclave.language.data.types import BagType
 from conclave.language.network import Links, Order, monotonic_query_error
 from conclave.semantics.compiler.access_log import Access
+from conclave.semantics.compiler.comparison import compare
 from conclave.semantics.compiler.environment import in_range, is_up, may_crash, reaches
 from conclave.semantics.compiler.evaluator import Evaluator
 from conclave.semantics.compiler.iteration import to_list
-from conclave.semantics.compiler.kinds import is_none
 from conclave.semantics.compiler.packing import bag_add, pack, unpack
 from conclave.semantics.compiler.parts import element
 from conclave.semantics.compiler.queues import push, put, size_of
@@ -136,20 +136,29 @@ def broadcast(evaluator: Evaluator, name: str, values: Sequence[Any], node: Node
     check_arity(f"self.{name}.broadcast", values, 2, 3, node, remedy)
     terms = evaluator.terms
     links = evaluator.model.networks[name]
-    source, message, *to = values
-    is_to_others = not to or is_none(to[0])
-    ends: list[tuple[Expr, Expr]] = []
+    source, message, to = (*values, NONE)[:3]
+    is_to_others = compare(evaluator, "is", to, NONE, node)
 
-    def note(end: Any, is_named: Expr) -> None:
-        ends.append((scalar_index(terms, links.node, evaluator.convert(end, links.node, node).leaf), is_named))
+    def is_one_of(end: Any, ends: Iterable[Any]) -> Expr:
+        index = scalar_index(terms, links.node, evaluator.convert(end, links.node, node).leaf)
+        return terms.or_(*(terms.eq(index, terms.int(links.node.index(one))) for one in ends))
 
-    for end, is_named in [(source, terms.true)] if is_to_others else to_list(evaluator, to[0], node).entries(terms):
-        evaluator.context.branch(is_named, partial(note, end, is_named), lambda: None)
-    for target in links.members if is_to_others else links.node:
-        index = terms.int(links.node.index(target))
-        is_hit = terms.or_(*(terms.and_(is_named, terms.eq(end, index)) for end, is_named in ends))
+    hits = dict.fromkeys(links.node, terms.false)
+
+    def add_others() -> None:
+        for target, left_out in links.audience.items():
+            hits[target] = terms.or_(hits[target], terms.and_(is_to_others, terms.not_(is_one_of(source, left_out))))
+
+    def add_named() -> None:
+        for end, is_named in to_list(evaluator, to, node).entries(terms):
+            for target in hits:
+                is_hit = evaluator.test_under(is_named, partial(is_one_of, end, [target]))
+                hits[target] = terms.or_(hits[target], terms.and_(terms.not_(is_to_others), is_named, is_hit))
+
+    evaluator.context.branch(is_to_others, add_others, add_named)
+    for target, is_hit in hits.items():
         send = partial(_send, evaluator, name, (source, from_plain(terms, target), message), node)
-        evaluator.context.branch(terms.not_(is_hit) if is_to_others else is_hit, send, lambda: None)
+        evaluator.context.branch(is_hit, send, lambda: None)
     return NONE
 
 

@@ -297,25 +297,23 @@ def _send(ctx: Evaluator, network: Place, /, source: Any, target: Any, message: 
 
 
 def _broadcast(ctx: Evaluator, network: Place, /, source: Any, message: Any, to: Any = None) -> None:
-    if ctx.vocabulary.attribute(network.leaf.variable).ends:
-        raise Untranslatable("on a network with parties", "call send in a loop")
-    given = network, symbolic_values.all_of(network.leaf.keys[0]), source, message
+    groups = ctx.vocabulary.attribute(network.leaf.variable).ends
+    if groups and ctx.vocabulary.node_kind not in groups:
+        raise Untranslatable("on a network without nodes", "call send in a loop")
+    ends = network.leaf.keys[0]
+    nodes = ctx.vocabulary.node_kind if groups else ends
+    ctx.call(_send_to_each, [network, *map(symbolic_values.all_of, (nodes, ends)), source, message, to])
+
+
+def _send_to_each(net: Any, nodes: Any, ends: Any, source: Any, message: Any, to: Any) -> None:
     if to is None:
-        ctx.call(_send_to_others, given)
+        for target in nodes:
+            if target != source:
+                net.send(source, target, message)
     else:
-        ctx.call(_send_to_some, [*given, to])
-
-
-def _send_to_others(net: Any, nodes: Any, source: Any, message: Any) -> None:
-    for target in nodes:
-        if target != source:
-            net.send(source, target, message)
-
-
-def _send_to_some(net: Any, nodes: Any, source: Any, message: Any, to: Any) -> None:
-    for target in nodes:
-        if any(target == named for named in to):
-            net.send(source, target, message)
+        for target in ends:
+            if any(target == named for named in to):
+                net.send(source, target, message)
 
 
 def _between(ctx: Evaluator, network: Place, /, source: Any, target: Any) -> SymbolicCollection:
