@@ -9,6 +9,10 @@ def has_working_leader(m: Election) -> bool:
     return any(is_working_leader(m, i) for i in m.Node)
 
 
+def reaches_service(m: Election, i: int) -> bool:
+    return m.__reaches_service__(i)
+
+
 def goal_of_failover(m: Election) -> Goal:
     """Return what has to last for one leader after a sampled failover, whose faults may last, too."""
     return works_alone if type(m).leader_of is Election.leader_of else works_with_followers

@@ -28,20 +28,22 @@ from conclave.engines.zones.kernels_runs import TimedRun
 from conclave.engines.zones.runs import Start, TimedWalker
 from conclave.engines.zones.schedule import Schedule
 from conclave.engines.zones.search import first_ages
-from conclave.language.classes.bound_rules import Expiry
+from conclave.language.classes.bound_rules import Expiry, Rule
+from conclave.language.data.types import holds_instants
 from conclave.language.faults.party_crashes import crash_rules
 from conclave.language.formulas.formula import Formula, atom
 from conclave.language.formulas.negation_normal_form import to_nnf
 from conclave.language.partitions import side_of
 from conclave.language.party import PartyType
 from conclave.language.timeouts.expansion import active_repairs
+from conclave.language.timeouts.waits import own_timers
 from conclave.semantics.native.assembly import ModuleBuilder
 from conclave.semantics.native.jit import JitModule
-from conclave.semantics.transitions.expr import Expr, Sort
+from conclave.semantics.transitions.expr import Expr, Sort, cells_in
 from conclave.semantics.transitions.state_formulas import StateFormulas
 from conclave.semantics.transitions.system import TransitionSystem
 from conclave.specs.election import CAN_ELECT, uniqueness
-from conclave.specs.failover import goal_of_failover, has_working_leader
+from conclave.specs.failover import goal_of_failover, has_working_leader, reaches_service
 
 MEASUREMENT = np.dtype([(name, np.int64) for name in Measurement.fields])
 """A ``Measurement`` as the record of an array."""
@@ -82,6 +84,20 @@ class Cycles(NamedTuple):
     others: list[Int64Array]
 
 
+class History(NamedTuple):
+    """A run: the rule and the time of each step, and some traits of each state, from the first one on.
+
+    variables: the scalars of the model's own, without networks and times.
+    behavior: equal for states in which the same nodes are followed, and the same timers run.
+    """
+
+    rules: list[Rule]
+    times: Int64Array
+    is_expiry: list[bool]
+    variables: list[Int64Array]
+    behavior: Int64Array
+
+
 class FailoverWalker(TimedWalker):
     """Compiles the control copy of an election, and measures its runs. Without ``is_cold``, a leader settles first.
 
@@ -111,8 +127,8 @@ class FailoverWalker(TimedWalker):
 
         kinds = {rule: kind for kind, strike in enumerate(strikes) for rule in strike.rules}
         moves = [*zip(automaton.moves, self._arrays["role"].tolist(), strict=True)]
-        self._repairs = _repairs(control.model)
-        fault_slots = _fault_slots(automaton)
+        self._repairs = _repairs(automaton)
+        fault_slots = _fault_slots(automaton, self._repairs)
         tables = {
             "fault_slots": np.array([*fault_slots, 0]),
             "pace": np.array([_pace(move, role, kinds, self._repairs) for move, role in moves]),
@@ -204,26 +220,51 @@ class FailoverWalker(TimedWalker):
         is_expiry = self._arrays["role"][labels] == roles.EXPIRY
         cycles = Cycles([], _grouped(times[is_expiry], self._arrays["slot"][labels[is_expiry]]))
 
-        for column in self._variables_after(self.edges[is_within]):
+        for _, column in self._variables_in(self.space.column(Edge.target, self.edges[is_within])):
             changes = np.flatnonzero(np.diff(column)) + 1
             values = column[changes].tolist()
             has_fixed_order = len({*pairwise(values)}) == len({*values[:-1]})
             (cycles.counts if has_fixed_order else cycles.others).extend(_grouped(times[changes], column[changes]))
         return cycles
 
-    def _variables_after(self, edges: Int64Array) -> Iterator[Int64Array]:
-        """Yield the values of each scalar of the model's own. A ``Counter`` is left out, since it never returns."""
+    def last_history(self) -> History:
+        space = self.space
+        model = space.system.model
+        start, _ = self._beginning(self._start)
+        locations = np.concatenate([[start], space.column(Edge.target, self.edges)])
+        timed = (name for name, declared in model.variables.items() if holds_instants(declared))
+        left_out = {*model.networks, *timed, *(timer.variable for timer in own_timers(model))}
+        distinct, order = np.unique(locations, return_inverse=True)
+        numbers: dict[tuple[int, ...], int] = {}
+        behaviors = [numbers.setdefault(self._behavior(location), len(numbers)) for location in distinct.tolist()]
+        return History(
+            rules=[space.automaton.moves[label].rule for label in self.labels.tolist()],
+            times=np.cumsum(self._arrays["delays"][: self._run.length]),
+            is_expiry=(self._arrays["role"][self.labels] == roles.EXPIRY).tolist(),
+            variables=[column for name, column in self._variables_in(locations) if name not in left_out],
+            behavior=np.array(behaviors)[order],
+        )
+
+    def _behavior(self, address: int) -> tuple[int, ...]:
+        """Return the nodes that are followed in a location of the last run, and the slots of the timers that run."""
+        space = self.space
+        location = space.record(Location, address)
+        labels = space.array(location.labels, location.fanout, np.int32)
+        slots = self._arrays["slot"][labels[self._arrays["role"][labels] == roles.EXPIRY]]
+        observed = space.array(self._arrays["observations"][location.number], paces.OBSERVATIONS, np.int64)
+        return int(observed[paces.LEADERS]), *np.unique(slots).tolist()
+
+    def _variables_in(self, locations: Int64Array) -> Iterator[tuple[str, Int64Array]]:
+        """Yield each scalar of the model's own, with its values. A ``Counter`` is left out, since it never returns."""
         space = self.space
         model = space.system.model
         hidden = {*space.automaton.timing.variables, *(variable.name for variable in model.counting)}
         own = model.variables.keys() - hidden
-        addresses, order = np.unique(
-            space.column(Location.state, space.column(Edge.target, edges)), return_inverse=True
-        )
+        addresses, order = np.unique(space.column(Location.state, locations), return_inverse=True)
         states = [space.native.layout.unpack(space.array(one, space.native.words, np.uint64)) for one in addresses]
         for cell in space.system.cells:
             if cell.variable in own and cell.kind is not Sort.FIFO:
-                yield np.array([state[cell.number] for state in states], np.int64)[order]
+                yield cell.variable, np.array([state[cell.number] for state in states], np.int64)[order]
 
     def _prepare(self) -> None:
         locations = self.space.fields.count
@@ -236,24 +277,24 @@ def _grouped(times: Int64Array, keys: Int64Array) -> list[Int64Array]:
     return [times[keys == key] for key in set(keys.tolist())]
 
 
-def _fault_slots(automaton: Automaton) -> list[int]:
+def _fault_slots(automaton: Automaton, repairs: Collection[str]) -> list[int]:
     """Return the numbers of the slots whose clocks tell for how long a fault has lasted."""
     clocks = automaton.clocks
-    repairs = _repairs(automaton.system.model)
     lasting = {slot for timer, slot in clocks.timers.items() if timer.timeout.rule.method in repairs}
     lasting.update(clocks.stalls.values())
     return [number for number, slot in enumerate(clocks.slots) if slot in lasting]
+
+
+def _evaluator(system: TransitionSystem) -> Callable[[Formula], Expr]:
+    formulas = StateFormulas(system, system.terms)
+    return lambda condition: formulas.value(to_nnf(resolve_atoms(system.model, condition), positive=True))
 
 
 def _observations(system: TransitionSystem) -> list[Expr]:
     """Return the first ``OBSERVATIONS`` of the kernel."""
     model: Any = system.model
     terms = system.terms
-    formulas = StateFormulas(system, terms)
-
-    def value(condition: Formula) -> Expr:
-        return formulas.value(to_nnf(resolve_atoms(model, condition), positive=True))
-
+    value = _evaluator(system)
     followed = (value(atom(goal_of_failover(model), arguments=(node,))) for node in model.Node)
     bits = (terms.ite(is_followed, terms.int(1 << node), terms.int(0)) for node, is_followed in enumerate(followed))
     conditions = atom(has_working_leader), CAN_ELECT, atom(uniqueness)
@@ -275,11 +316,23 @@ def _pace(move: Move, role: int, chosen: Collection[str], repairs: Collection[st
     return paces.AT_ONCE if rule.is_fair and rule.method not in repairs else paces.IF_FORCED
 
 
-def _repairs(model: Any) -> set[str]:
+def _repairs(automaton: Automaton) -> set[str]:
     """Return the steps that end a built-in fault, or one that ``party_cuts`` limits."""
+    model = automaton.system.model
     wake_ups = (rule.name for rule in model.rules if rule.ends_suspend)
-    own = [f"{model.__store_fault__}_ends"] if model.__store_fault__ else []
+    own = _reconnections(automaton) if model.__store_fault__ else ()
     return {*active_repairs(model), *(rule.name for rule in crash_rules(model)), *wake_ups, *own}
+
+
+def _reconnections(automaton: Automaton) -> Iterator[str]:
+    """Yield the steps that write the cells by which the ``__store_fault__`` cuts a node off from its service."""
+    model: Any = automaton.system.model
+    value = _evaluator(automaton.control)
+    read = cells_in(value(atom(reaches_service, arguments=(node,))) for node in model.Node)
+    faults = (move for move in automaton.moves if move.rule.name == model.__store_fault__)
+    cut = read & {cell for move in faults for cell in move.instance.own_updates}
+    steps = (move for move in automaton.moves if move.kind is Kind.STEP and not move.is_fault)
+    return (move.rule.method for move in steps if not cut.isdisjoint(move.instance.own_updates))
 
 
 def _chance(move: Move) -> Fraction:

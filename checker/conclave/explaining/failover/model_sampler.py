@@ -36,8 +36,10 @@ from conclave.engines.zones.kernels_locations import FULL, TOO_MANY_CLOCKS
 from conclave.engines.zones.kernels_matrix import MAX_CLOCKS
 from conclave.engines.zones.undecided import Undecided
 from conclave.explaining.failover.experiment import Experiment
+from conclave.explaining.failover.healing import require_lasting
 from conclave.explaining.failover.periods import Period, has_open_cycle, period_of
 from conclave.explaining.failover.sampler import Sampler
+from conclave.language.classes.bytecode import is_environment_class
 from conclave.language.data.counters import with_dead_counters_of
 from conclave.language.data.sizes import Overflow, SizesTooLarge, open_sizes, resized
 from conclave.language.data.types import holds_instants
@@ -144,6 +146,18 @@ class ModelSampler(Sampler):
             if not has_open_cycle(cycles):
                 break
         return period
+
+    def require_lasting_faults(self, seeds: Sequence[int], waits: Waits) -> None:
+        model = self._experiment.model
+        striking = {name for strike in self._experiment.strikes.values() for name in strike.rules}
+        inherited = {name for base in filter(is_environment_class, type(model).__mro__) for name in vars(base)}
+        own = (rule for rule in model.rules if rule.expiry is None and not belongs_to_environment(rule))
+        if faults := striking & {rule.name for rule in own} - inherited:
+            histories = []
+            for seed in seeds:
+                self._measure(seed, waits)
+                histories.append(self.walker.last_history())
+            require_lasting(faults, histories)
 
     def trace(self, seed: int, waits: Waits, ends_at_two_leaders: bool) -> Trace | None:
         if self._parts > 1:

@@ -40,6 +40,9 @@ class Sampler(ABC):
         """Return how the cluster repeats in a run that settles. By default, the nodes start at random moments."""
         return Period()
 
+    def require_lasting_faults(self, seeds: Sequence[int], waits: Waits) -> None:  # noqa: B027 (most are built in)
+        """Raise ``UsageError`` if the runs of these seeds show a fault that heals at once."""
+
     @abstractmethod
     def trace(self, seed: int, waits: Waits, ends_at_two_leaders: bool) -> Trace | None:
         """Return the run of a seed; None if the interpreter cannot take it."""

@@ -66,7 +66,8 @@ def sample_failovers(
     request: has the limits.
     share: once this time is over, no further batch of runs begins.
 
-    Raise ``GaveUp`` if no fault can strike, or if the leaders take turns by design.
+    Raise ``GaveUp`` if no fault can strike, or if the leaders take turns by design, and ``UsageError`` if a fault
+    heals at once.
     """
     subject = Failovers.of(experiment.model)
     with interruptible(request.deadline), closing(subject.sampler(request, experiment)) as sampler:
@@ -151,7 +152,9 @@ class _Sampling:
             self._uncovered_period = window
             window = _MAX_PERIOD * scale
         rest = 2 * max(scale, int(pilots["broken_calm"].max()))
-        return Waits(scale, rest, max(_PATIENCE * scale, _MARGIN * _slowest(pilots)), window)
+        waits = Waits(scale, rest, max(_PATIENCE * scale, _MARGIN * _slowest(pilots)), window)
+        self._sampler.require_lasting_faults(seeds, waits)
+        return waits
 
     def _pilots(self, seeds: Sequence[int], longest: int) -> Measurements:
         return _table(self._sampler.measure_all(seeds, _waits_of_pilot(longest)))

@@ -2,7 +2,7 @@
 
 A class names that fault in ``__store_fault__``, as ``Coordination`` does with ``"cut"``, and ``party_cuts`` limits it.
 If the model also has a ``Party``, ``party_cuts`` is about that, and the model gains ``service_cuts`` for the fault.
-The fault reads its budget as ``self.__store_cuts__()``. A rule such as ``outage_ends`` ends the fault ``outage``.
+The fault reads its budget as ``self.__store_cuts__()``. ``__reaches_service__`` tells whether it lasts.
 """
 
 from copy import copy
