@@ -129,6 +129,7 @@ def test_a_time_without_its_unit_gets_the_warning(capsys):
         ("raft-timed etcd nodes=3", "has no parameter nodes"),
         ("raft-timed n = 5", "without spaces"),
         ("raft-timed --runs 0", "at least 1"),
+        ("raft-timed partial_sends=true", "leave out partial_sends"),
     ],
 )
 def test_bad_input(line, words, capsys):

@@ -324,8 +324,10 @@ def measure_failover(
 
     The result has ``without_leader``, ``until_all_follow`` and ``messages``, each with ``mean``, ``median``, ``p99``,
     ``p999`` and all ``values``. It also has ``messages_per_second`` and ``runs``, and counts these in ``recovered``,
-    ``never_recovered``, ``never_had_leader`` and ``two_leaders``. ``passed`` is true if the command would exit with 0.
-    Raise ``UsageError`` also if no fault can strike, or if the leaders take turns by design.
+    ``never_recovered``, ``never_had_leader`` and ``two_leaders``. ``missed_deadline`` counts those that exceed
+    ``leader_within``, and ``missed_share`` is their share. That has a ``value`` and its interval from ``low`` to
+    ``high``, as has ``without_leader.estimate("p99")``. ``passed`` is true if the command would exit with 0.
+    Raise ``UsageError`` also if no fault can strike, if one heals at once, or if the leaders take turns by design.
 
     Example::
 

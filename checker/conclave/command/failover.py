@@ -1,7 +1,7 @@
 """``conclave failover MODEL... [name=value ...]``: how long a failover usually takes, by random runs.
 
 Each model and each point of the ranges is a row of one table. A row that fails costs no other one.
-The exit status is 0 only if each row has all its runs, a fault has struck in each, and none contradicts a claim.
+The status is 0 only if each row has all its runs, a fault has struck in each, and none violates a claim or a deadline.
 """
 
 import argparse

@@ -146,7 +146,7 @@ def test_the_interpreter_takes_each_run_and_measures_the_same(name, values):
     for seed in range(1, 4):
         (measured,) = sampler.measure_all([seed], waits)
         assert measured["ending"] == RECOVERED
-        assert measured_by_interpreter(sampler.trace(seed, waits, False), measured["strike"]) == tuple(
+        assert measured_by_interpreter(sampler.trace(seed, waits, None), measured["strike"]) == tuple(
             measured[key] for key in ("outage", "recovery", "messages")
         )
 

@@ -1,7 +1,7 @@
 """The words and figures of ``conclave failover``, which the terminal and the page of ``--report`` share.
 
 Each configuration is a ``Row``. What all rows have in common stands once: in the headline, or in a remark that names no
-row. A figure has the digits of its ``Estimate``.
+row. A figure has the digits of its ``Estimate``, and its interval below it.
 """
 
 from collections.abc import Callable, Iterator, Sequence
@@ -18,14 +18,14 @@ from conclave.base.numerals import format_count, plural
 from conclave.checking.settled_start import refusal_to_settle
 from conclave.explaining.failover.distribution import FIGURES, Distribution, Estimate, Values
 from conclave.explaining.failover.experiment import CRASHES, Experiment
-from conclave.explaining.failover.failures import FAILURES, NEVER_RECOVERED, TWO_LEADERS, Failure
+from conclave.explaining.failover.failures import FAILURES, LATE, NEVER_LED, NEVER_RECOVERED, TWO_LEADERS, Failure
 from conclave.explaining.failover.result import FailoverTimes
 from conclave.explaining.failover.sampling import DEFAULT_RUNS
 from conclave.explaining.failover.subject import Failovers
 from conclave.language.diagnostics.warnings import ModelWarning
 from conclave.language.isolation import describe_working_leader
 from conclave.language.parameter_text import shown_parameters
-from conclave.language.timeouts.parameters import LATENCY
+from conclave.language.timeouts.parameters import LATENCY, LEADER_WITHIN
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import AUTO
@@ -40,6 +40,7 @@ _QUANTITIES = {
 }
 _TOO_FEW = "–"
 _NEVER = "∞"
+_CONFIDENCE = "95 % confidence"
 _MOST_LABELS = 4
 
 Table = list[list[str]]
@@ -131,19 +132,23 @@ def tables(rows: Sequence[Row]) -> list[Table]:
     figures = [["", *HEADINGS, *[""] * has_marks]]
     for name, quantity in _QUANTITIES.items():
         heading = quantity + _unit(labeled_times[0][1], name) * has_one_unit
-        lines = [
-            [f"  {label}{_unit(times, name) * (not has_one_unit)}", *_figures(getattr(times, name))]
-            + [TWO_LEADERS.words if times.two_leaders else ""] * has_marks
-            for label, times in labeled_times
-            if getattr(times, name) is not None
-        ]
-        if lines:
-            figures += [[heading], *lines] if len(rows) > 1 else [[heading, *lines[0][1:]]]
+        having = [(label, times) for label, times in labeled_times if getattr(times, name) is not None]
+        figures += [[heading]] * bool(having and len(rows) > 1)
+        for label, times in having:
+            title = f"  {label}{_unit(times, name) * (not has_one_unit)}" if len(rows) > 1 else heading
+            estimates = [*map(getattr(times, name).estimate, FIGURES)]
+            mark = [TWO_LEADERS.words if times.two_leaders else ""] * has_marks
+            figures.append([title, *(_TOO_FEW if one is None else str(one) for one in estimates), *mark])
+            intervals = [one.interval_text() if one and isfinite(one.low) else "" for one in estimates]
+            if any(intervals):
+                figures.append([f"{'  ' * (len(rows) > 1)}  {_CONFIDENCE}", *intervals, *[""] * has_marks])
 
-    seen = {NEVER_RECOVERED, *(failure for _, times in labeled_times for failure in times.failures)}
+    seen = {NEVER_RECOVERED, *(failure for _, times in labeled_times for failure in times.failures)} - {LATE}
     facts: dict[str, Callable[[FailoverTimes], str]] = {
         failure.words: partial(_failed, failure) for failure in reversed(FAILURES) if failure in seen
     }
+    if any(times.missed_share for _, times in labeled_times):
+        facts[LATE.words] = _late
     if any(times.without_fault for _, times in labeled_times):
         facts["had no fault"] = lambda times: _share(times.without_fault, times)
     if any(times.message_rate for _, times in labeled_times):
@@ -160,14 +165,11 @@ def _unit(times: FailoverTimes, quantity: str) -> str:
     return f" ({times.unit})" if times.unit and quantity != "messages" else ""
 
 
-def _figures(distribution: Distribution) -> list[str]:
-    return [_figure(distribution.estimate(name)) for name in FIGURES]
-
-
-def _figure(estimate: Estimate | None) -> str:
-    if estimate is None:
+def _late(times: FailoverTimes) -> str:
+    if times.missed_share is None:
         return _TOO_FEW
-    return str(estimate) if isfinite(estimate.value) else _NEVER
+    percent = Estimate(*(100 * one for one in vars(times.missed_share).values()))
+    return f"{_failed(LATE, times)}: {percent} % ({percent.interval_text()} %)"
 
 
 def _rate(times: FailoverTimes) -> str:
@@ -219,9 +221,13 @@ def _obstacles(rows: Sequence[Row]) -> Iterator[str]:
 
 
 def _violations(times: FailoverTimes) -> Iterator[str]:
-    """A run that was given up refutes nothing, so only two leaders stand here."""
+    """A run that was given up refutes nothing, so it does not stand here."""
     if TWO_LEADERS in times.violated:
         yield f"uniqueness: some runs {TWO_LEADERS.words}, so their times are not those of a safe failover"
+    for name, count in times.invariants.items():
+        yield f"{name}: in {_share(count, times)}"
+    if times.missed_deadline:
+        yield f"{LEADER_WITHIN}: some runs {LATE.words}"
 
 
 def _grouped(rows: Sequence[Row], remarks_on: Callable[[FailoverTimes], Iterator[str]]) -> list[str]:
@@ -241,7 +247,13 @@ def _definitions(times: FailoverTimes) -> Iterator[str]:
     rest, patience = (times.experiment.with_unit(time) for time in (times.rest, times.patience))
     if times.never_had_leader:
         yield f"never had a leader ({_NEVER}): within {patience} of the start, no leader came that all kept following"
-    if times.recovered + sum(map(times.count, FAILURES)) + times.without_fault > times.runs:
+    if (deadline := times.experiment.deadline) is not None:
+        limit = times.experiment.with_unit(exact(deadline))
+        yield f"{LATE.words}: {WITHOUT_LEADER} for more than {limit} ({LEADER_WITHIN}), also while a fault lasts"
+    if (
+        times.recovered + sum(map(times.count, (TWO_LEADERS, NEVER_LED, NEVER_RECOVERED))) + times.without_fault
+        > times.runs
+    ):
         yield "a run that had two leaders may stand in a second count, too"
     if times.never_recovered:
         yield f"never recovered ({_NEVER}): within {patience}, no leader came that all then followed for {rest}"
@@ -283,6 +295,8 @@ def _notes(times: FailoverTimes) -> Iterator[str]:
     for failure in times.failures:
         if failure not in times.violated:
             yield f"some runs {failure.words}, but the model does not claim {' or '.join(failure.properties)}"
+    if times.experiment.unchecked:
+        yield f"these runs do not check {', '.join(times.experiment.unchecked)}; conclave run does"
     if times.violated:
         yield "--save FILE.json writes a run that has failed, for conclave replay"
     if times.ended_by is not None:
@@ -295,7 +309,8 @@ def _notes(times: FailoverTimes) -> Iterator[str]:
 
 def _command_for_worst_case(row: Row, times: FailoverTimes) -> str:
     experiment = times.experiment
-    may_settle = not (experiment.is_cold or times.never_had_leader or times.two_leaders)
+    may_settle = not (experiment.is_cold or times.never_had_leader or times.two_leaders or times.invariants)
     is_settled = may_settle and not refusal_to_settle(Request(experiment.model), AUTO)
-    options = ["--settled"] * is_settled + ["--property", "uniqueness" if times.two_leaders else "recovery"]
+    asked = "uniqueness" if times.two_leaders else next(iter(times.invariants), "recovery")
+    options = ["--settled"] * is_settled + ["--property", asked]
     return command_line("run", row.name, *row.assignments, experiment.added, *options)

@@ -35,6 +35,7 @@ from conclave.language.formulas.formula import Formula, atom
 from conclave.language.formulas.negation_normal_form import to_nnf
 from conclave.language.partitions import side_of
 from conclave.language.party import PartyType
+from conclave.language.properties import Property
 from conclave.language.timeouts.expansion import active_repairs
 from conclave.language.timeouts.waits import own_timers
 from conclave.semantics.native.assembly import ModuleBuilder
@@ -110,18 +111,19 @@ class FailoverWalker(TimedWalker):
         self,
         control: TransitionSystem,
         strikes: Sequence[Strike],
+        invariants: Sequence[Property],
         is_cold: bool,
         least_latency: int,
         parts: int,
         memory: int,
         on_pause: Callable[[], None],
     ) -> None:
-        _observations(control)  # they decide which phases a timer has
+        _observations(control, invariants)  # they decide which phases a timer has
         automaton = Automaton(control)
         super().__init__(automaton, memory, MAX_STEPS, Random(0), on_pause)
         module = ModuleBuilder()
         sent = (move.instance.sends for move in automaton.moves)
-        values = [*_observations(automaton.control), *sent]
+        values = [*_observations(automaton.control, invariants), *sent]
         self.space.add_function(module, "observe", values, {})
         self._code = JitModule(module.text(), optimized=False)
 
@@ -290,7 +292,7 @@ def _evaluator(system: TransitionSystem) -> Callable[[Formula], Expr]:
     return lambda condition: formulas.value(to_nnf(resolve_atoms(system.model, condition), positive=True))
 
 
-def _observations(system: TransitionSystem) -> list[Expr]:
+def _observations(system: TransitionSystem, invariants: Sequence[Property]) -> list[Expr]:
     """Return the first ``OBSERVATIONS`` of the kernel."""
     model: Any = system.model
     terms = system.terms
@@ -298,7 +300,11 @@ def _observations(system: TransitionSystem) -> list[Expr]:
     followed = (value(atom(goal_of_failover(model), arguments=(node,))) for node in model.Node)
     bits = (terms.ite(is_followed, terms.int(1 << node), terms.int(0)) for node, is_followed in enumerate(followed))
     conditions = atom(has_working_leader), CAN_ELECT, atom(uniqueness)
-    return [reduce(terms.add, bits), *map(value, conditions)]
+    broken = terms.int(0)
+    for number, invariant in reversed([*enumerate(invariants, 1)]):
+        predicate = system.compile_predicate(invariant.name, invariant.function, ())
+        broken = terms.ite(terms.and_(predicate.value, terms.not_(predicate.error)), broken, terms.int(number))
+    return [reduce(terms.add, bits), *map(value, conditions), broken]
 
 
 def _pace(move: Move, role: int, chosen: Collection[str], repairs: Collection[str]) -> int:

@@ -48,7 +48,8 @@ LEADERS = 0
 HAS_WORKING_LEADER = 1
 CAN_ELECT = 2
 IS_UNIQUE = 3
-OBSERVATIONS = 4
+BROKEN_INVARIANT = 4
+OBSERVATIONS = 5
 
 _ENDLESS = NEVER >> 2
 _WIDEST_DRAW = 1 << 32
@@ -76,6 +77,9 @@ class Measurement(Struct):
     strike: int  # its time in the run
     has_two_leaders: int  # at any moment, also before the strike
     events_until_two_leaders: int
+    broken_invariant: int  # the number of the first that is false at any moment, from 1 on
+    events_until_broken_invariant: int
+    is_late: int  # the ``Sampler`` compares the outage with the deadline
 
 
 class FailoverRun(TimedRun):
@@ -145,6 +149,9 @@ def note_leader(run: FailoverRun) -> None:
     if seen[IS_UNIQUE] == 0 and result.has_two_leaders == 0:
         result.has_two_leaders = 1
         result.events_until_two_leaders = run.length
+    if seen[BROKEN_INVARIANT] != 0 and result.broken_invariant == 0:
+        result.broken_invariant = seen[BROKEN_INVARIANT]
+        result.events_until_broken_invariant = run.length
 
     if seen[LEADERS] != run.leaders:
         if run.leaders != 0:

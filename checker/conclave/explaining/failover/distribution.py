@@ -2,8 +2,10 @@
 
 A run that does not recover has an infinite value. It counts in each quantile, and leaves no mean.
 The interval of a mean is that of the normal approximation, and that of a quantile lies between two order statistics.
+A share of the runs has Wilson's score interval.
 """
 
+from collections.abc import Callable
 from dataclasses import dataclass, field
 from math import ceil, floor, inf, isfinite, log10, sqrt
 
@@ -14,6 +16,8 @@ Values = NDArray[np.float64]
 
 _Z = 1.96
 _MOST_DIGITS = 4
+_EXACT_DIGITS = 9
+"""The error of a floating-point division must not move the end of an interval."""
 _LEAST_RUNS_FOR_MEAN = 20
 """With fewer, the normal approximation says little about a skewed distribution."""
 QUANTILES = {"median": 0.5, "p99": 0.99, "p999": 0.999}
@@ -29,15 +33,23 @@ class Estimate:
     high: float
 
     def __str__(self) -> str:
-        """Only the last digit is uncertain."""
-        if self.value == 0:
-            return "0"
-        first = floor(log10(self.value))
-        width = min((self.high - self.low) / 2, self.value)
+        """The figure is rounded to the precision of its interval."""
+        return self._rounded(self.value, round)
+
+    def interval_text(self) -> str:
+        """Return the interval, rounded outwards to the digits of the figure."""
+        return f"{self._rounded(self.low, floor)}–{self._rounded(self.high, ceil)}"
+
+    def _rounded(self, number: float, rounding: Callable[[float], int]) -> str:
+        if number == 0 or not isfinite(number):
+            return "∞" if number else "0"
+        size = self.value if 0 < self.value < inf else number
+        first = floor(log10(size))
+        width = min((self.high - self.low) / 2, size)
         last = max(floor(log10(width)) if width else first - _MOST_DIGITS, first - _MOST_DIGITS + 1)
-        if all(float(number).is_integer() for number in (self.value, self.low, min(self.high, 2 * self.value))):
+        if all(float(one).is_integer() for one in (size, self.low, min(self.high, 2 * size))):
             last = max(last, 0)
-        text = f"{round(self.value, -last):.{max(-last, 0)}f}"
+        text = f"{rounding(round(number / 10**last, _EXACT_DIGITS)) * 10**last:.{max(-last, 0)}f}"
         return text.rstrip("0").rstrip(".") if not width and "." in text else text
 
 
@@ -50,6 +62,13 @@ def mean_of(values: Values) -> Estimate | None:
     mean = float(values.mean())
     error = _Z * float(values.std(ddof=1)) / sqrt(values.size) if np.ptp(values) else 0
     return Estimate(mean, max(mean - error, 0), mean + error)
+
+
+def share_of(count: int, runs: int) -> Estimate:
+    middle = count + _Z**2 / 2
+    error = _Z * sqrt(count * (runs - count) / runs + _Z**2 / 4)
+    low, high = ((middle + sign * error) / (runs + _Z**2) for sign in (-1, 1))
+    return Estimate(count / runs, low if count else 0, high if count < runs else 1)
 
 
 def quantile_of(ordered: Values, share: float) -> Estimate | None:

@@ -6,6 +6,7 @@ from fractions import Fraction
 
 from conclave.engines.zones.failovers import Strike
 from conclave.language.election import Election
+from conclave.language.properties import Property
 from conclave.language.timeouts.parameters import LATENCY
 from conclave.language.units import time_unit_of, unit_of_code
 
@@ -20,6 +21,9 @@ class Experiment:
     is_cold: the runs count from the start of the cluster. Otherwise a leader settles first.
     least_latency: in the model's unit.
     added: the parameters that Conclave has chosen.
+    deadline: the longest time without a working leader that ``leader_within`` allows, in the model's unit.
+    invariants: those that the runs check besides ``uniqueness``.
+    unchecked: the further properties of the model's own, or that it claims by name.
     """
 
     model: Election
@@ -27,6 +31,9 @@ class Experiment:
     is_cold: bool
     least_latency: Fraction
     added: Mapping[str, int]
+    deadline: Fraction | None
+    invariants: tuple[Property, ...]
+    unchecked: tuple[str, ...]
 
     @property
     def unit(self) -> str | None:

@@ -159,13 +159,13 @@ class ModelSampler(Sampler):
                 histories.append(self.walker.last_history())
             require_lasting(faults, histories)
 
-    def trace(self, seed: int, waits: Waits, ends_at_two_leaders: bool) -> Trace | None:
+    def trace(self, seed: int, waits: Waits, events: str | None) -> Trace | None:
         if self._parts > 1:
             return None
         measured = self._measure(seed, waits)
-        events = int(measured["events_until_two_leaders"]) if ends_at_two_leaders else None
+        length = int(measured[events]) if events else None
         with suppress(Undecided, FullLink):
-            return run_of(self.walker.space, self._model, self.walker.last_schedule(events)).trace()
+            return run_of(self.walker.space, self._model, self.walker.last_schedule(length)).trace()
         return None
 
     def own_steps(self, pace: int) -> tuple[str, ...]:
@@ -180,7 +180,7 @@ class ModelSampler(Sampler):
         model = next(filter(None, copies), None)
         if model is None:
             raise GaveUp("the messages have no room for numbers that grow: give their other fields smaller types")
-        control = compile_for_search(self._request.about(control_copy(model)), ())
+        control = compile_for_search(self._request.about(control_copy(model)), self._experiment.invariants)
         self._model = with_dead_counters_of(control.model, model)
 
         experiment = self._experiment
@@ -199,7 +199,14 @@ class ModelSampler(Sampler):
         poll = self._request.deadline.check_time
         try:
             return FailoverWalker(
-                self._control, strikes, experiment.is_cold, round(least_latency), parts, self._memory, poll
+                self._control,
+                strikes,
+                experiment.invariants,
+                experiment.is_cold,
+                round(least_latency),
+                parts,
+                self._memory,
+                poll,
             )
         except Undecided as problem:
             raise GaveUp(problem.with_remedy()) from None

@@ -12,15 +12,24 @@ from conclave.base.exact import as_fraction, exact
 from conclave.deciding.asking.fault_kinds import kind_of
 from conclave.engines.zones.failovers import Strike
 from conclave.explaining.failover.experiment import CRASHES, Experiment
+from conclave.explaining.failover.failures import FAILURES
 from conclave.explaining.failover.subject import Failovers
 from conclave.language.diagnostics.mistakes import did_you_mean
 from conclave.language.election import Election, has_leaders
+from conclave.language.faults.partial_sends import PARTIAL_SENDS, asks_for_partial_sends
 from conclave.language.model import Model
 from conclave.language.parameter_text import instantiate, parameters_from_keywords
 from conclave.language.params import UNLIMITED
+from conclave.language.properties import Property, TemporalProperty
 from conclave.language.rules import RuleKind
 from conclave.language.timeouts.parameters import LATENCY, SLOW_LINKS
 from conclave.language.timeouts.rates import DRIFT_RATE
+from conclave.semantics.results.election_properties import election_property_names, unclaimed_properties
+from conclave.semantics.results.model_properties import (
+    state_properties,
+    step_and_reachability_properties,
+    temporal_properties,
+)
 
 
 def plan_experiment(
@@ -43,7 +52,25 @@ def plan_experiment(
         added = {CRASHES: 1, **added}
         model = _timed_election(instantiate(cls, {**values, **added}))
         strikes = _strikes(model, added, ())
-    return Experiment(model, strikes, is_cold, _least_latency(model, least_latency), added)
+    if PARTIAL_SENDS in values and asks_for_partial_sends(model):
+        raise UsageError(f"a crash in these runs never cuts a step short: leave out {PARTIAL_SENDS}")
+    deadline = Failovers.of(model).deadline()
+    return Experiment(model, strikes, is_cold, _least_latency(model, least_latency), added, deadline, *_asked(model))
+
+
+def _asked(model: Model) -> tuple[tuple[Property, ...], tuple[str, ...]]:
+    """Return the ``invariants`` of an experiment, and what it leaves ``unchecked``."""
+    cls = type(model)
+    left_out = {*unclaimed_properties(cls), *(name for failure in FAILURES for name in failure.properties)}
+    of_states = [prop for prop in state_properties(model) if prop.name not in left_out]
+    invariants = tuple(filter(Failovers.of(model).can_check, of_states))
+    known = {*election_property_names(cls), *(prop.name for prop in invariants)}
+    claimed: tuple[Property | TemporalProperty, ...] = (
+        *of_states,
+        *step_and_reachability_properties(model),
+        *temporal_properties(model),
+    )
+    return invariants, tuple(prop.name for prop in claimed if prop.name not in known)
 
 
 def _timed_election(model: Model) -> Election:

@@ -7,7 +7,7 @@ import numpy as np
 
 from conclave.engines.zones.kernels_failovers import RECOVERED
 from conclave.explaining.failover.distribution import Distribution, Estimate
-from conclave.explaining.failover.failures import TWO_LEADERS, Measurements
+from conclave.explaining.failover.failures import FAILURES, Measurements
 
 _LEAST_RUNS = 1000
 """So many show a failure that one run in 300 has, with a confidence of 95 %."""
@@ -19,7 +19,9 @@ _LONG_RUN = 200
 
 def is_precise(runs: Measurements) -> bool:
     """Return whether the figures stand. They never do after a failure, since its share needs all runs."""
-    if runs.size < _LEAST_RUNS or (runs["ending"] != RECOVERED).any() or TWO_LEADERS.mask(runs).any():
+    if runs.size < _LEAST_RUNS or (runs["ending"] != RECOVERED).any():
+        return False
+    if any(failure.mask(runs).any() for failure in FAILURES):
         return False
     tolerances = dict(_TOLERANCES)
     if runs["events"].mean() > _LONG_RUN:

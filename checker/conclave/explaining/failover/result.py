@@ -5,12 +5,13 @@ from typing import Any
 
 from conclave.base.deadline import Cause
 from conclave.engines.zones.failovers import Waits
-from conclave.explaining.failover.distribution import Distribution, Estimate
+from conclave.explaining.failover.distribution import Distribution, Estimate, share_of
 from conclave.explaining.failover.experiment import Experiment
-from conclave.explaining.failover.failures import FAILURES, Failure
+from conclave.explaining.failover.failures import BROKE_INVARIANT, FAILURES, Failure
 from conclave.language.diagnostics.warnings import ModelWarning
 from conclave.language.parameter_text import shown_parameters
 from conclave.language.units import SECONDS
+from conclave.semantics.results.election_properties import unclaimed_properties
 from conclave.semantics.traces.display_hooks import render_text
 
 
@@ -27,6 +28,8 @@ class FailoverTimes:
     never_recovered: those in which no such leader came within ``patience`` after the faults had healed.
     never_had_leader: those in which none had come before the fault was due. Their times are infinite.
     two_leaders: those that violate ``uniqueness``. Their times count, and they may lack a lasting leader, too.
+    missed_deadline: those whose ``without_leader`` exceeds ``leader_within``; ``missed_share`` is their share.
+    invariants: by the name of another invariant, the runs in which it was the first to be violated.
     unelectable: the runs that never recovered, and in which ``can_elect`` is false at the end.
     tied: the runs in which random timers expired within a latency of each other.
     without_fault: the runs that have no times, since no fault could strike.
@@ -50,6 +53,8 @@ class FailoverTimes:
     never_recovered: int
     never_had_leader: int
     two_leaders: int
+    missed_deadline: int
+    invariants: dict[str, int]
     message_rate: Estimate | None
     experiment: Experiment = field(compare=False)
     unelectable: int
@@ -83,6 +88,22 @@ class FailoverTimes:
     def unit(self) -> str | None:
         return self.experiment.unit
 
+    @property
+    def violated_invariant(self) -> int:
+        return sum(self.invariants.values())
+
+    @property
+    def missed_share(self) -> Estimate | None:
+        """Of the runs that have times; None without a deadline."""
+        timed = self.runs - self.without_fault
+        return None if self.experiment.deadline is None or not timed else share_of(self.missed_deadline, timed)
+
+    def claims_against(self, failure: Failure) -> list[str]:
+        """Return the properties that rule out a failure, and that the model claims."""
+        unclaimed = unclaimed_properties(type(self.experiment.model))
+        names = self.invariants if failure is BROKE_INVARIANT else failure.properties
+        return [name for name in names if name not in unclaimed]
+
     def count(self, failure: Failure) -> int:
         return int(getattr(self, failure.key))
 
@@ -94,11 +115,11 @@ class FailoverTimes:
     @property
     def violated(self) -> list[Failure]:
         """Those of them that the claims of the model rule out."""
-        return [failure for failure in self.failures if failure.claims_in(self.experiment.model)]
+        return [failure for failure in self.failures if self.claims_against(failure)]
 
     @property
     def passed(self) -> bool:
-        """Whether no limit has ended the runs, a fault has struck in each, and none contradicts a claim."""
+        """Whether no limit has ended the runs, a fault has struck in each, and none violates a claim or a deadline."""
         return not (self.violated or self.without_fault or self.ended_by)
 
     @property
@@ -113,6 +134,8 @@ class FailoverTimes:
         return None if self.rate_per_second is None else self.rate_per_second.value
 
     def as_dict(self) -> dict[str, Any]:
+        deadline = self.experiment.deadline
+        share = self.missed_share
         return {
             "model": self.model,
             "parameters": shown_parameters(self.experiment.model),
@@ -131,6 +154,13 @@ class FailoverTimes:
             "never_recovered": self.never_recovered,
             "never_had_leader": self.never_had_leader,
             "two_leaders": self.two_leaders,
+            "violated_invariant": self.violated_invariant,
+            "invariants": self.invariants,
+            "unchecked": [*self.experiment.unchecked],
+            "deadline": None if deadline is None else float(deadline),
+            "missed_deadline": self.missed_deadline,
+            "missed_share": share and share.value,
+            "missed_share_interval": share and [share.low, share.high],
             "waited": self.patience,
             "tied": self.tied,
             "without_fault": self.without_fault,

@@ -7,6 +7,7 @@ unless the time limit or Ctrl-C ends it.
 """
 
 import time
+from collections import Counter
 from collections.abc import Iterator, Sequence
 from contextlib import closing
 from math import inf
@@ -38,7 +39,16 @@ from conclave.engines.zones.kernels_failovers import (
 )
 from conclave.explaining.failover.distribution import Distribution, mean_of
 from conclave.explaining.failover.experiment import Experiment
-from conclave.explaining.failover.failures import FAILURES, NEVER_LED, NEVER_RECOVERED, TWO_LEADERS, Measurements
+from conclave.explaining.failover.failures import (
+    BROKE_INVARIANT,
+    FAILURES,
+    LATE,
+    NEVER_LED,
+    NEVER_RECOVERED,
+    TWO_LEADERS,
+    Measurements,
+    stays_without_leader,
+)
 from conclave.explaining.failover.periods import Period
 from conclave.explaining.failover.precision import is_precise
 from conclave.explaining.failover.result import FailoverTimes
@@ -104,9 +114,9 @@ class _Sampling:
             if self.measured.size and share.is_over:
                 raise OutOfTime.after(share)
             seeds = self._new_seeds(min(self._sampler.batch, runs - len(self.measured)))
-            batch = self._sampler.measure_all(seeds, self._waits)
+            batch = self._measure(seeds, self._waits)
             self._seeds += seeds
-            self.measured = np.concatenate([self.measured, _table(batch)])
+            self.measured = np.concatenate([self.measured, batch])
             self._report(f"{format_count(len(self.measured))} of {plural(runs, 'run')}")
 
         most = _MAX_PATIENCE * self._waits.patience
@@ -116,6 +126,9 @@ class _Sampling:
             self.measured = _table([repeated.get(k, one) for k, one in enumerate(self.measured)])
             self._waits = waits
 
+    def _measure(self, seeds: Sequence[int], waits: Waits) -> Measurements:
+        return self._sampler.table(seeds, waits, self._experiment.deadline)
+
     def _has_enough(self) -> bool:
         return int(self.measured["events"].sum()) >= self._sampler.default_events or is_precise(self.measured)
 
@@ -123,7 +136,7 @@ class _Sampling:
         lost = [k for k, one in enumerate(self.measured) if one["ending"] == UNRECOVERED]
         for first in range(0, len(lost), self._sampler.batch):
             batch = lost[first : first + self._sampler.batch]
-            yield from zip(batch, self._sampler.measure_all([self._seeds[k] for k in batch], waits), strict=True)
+            yield from zip(batch, self._measure([self._seeds[k] for k in batch], waits), strict=True)
             self._report(f"{format_count(first)} of {plural(len(lost), 'run')} again, with more patience")
 
     def _new_seeds(self, count: int) -> list[int]:
@@ -157,7 +170,7 @@ class _Sampling:
         return waits
 
     def _pilots(self, seeds: Sequence[int], longest: int) -> Measurements:
-        return _table(self._sampler.measure_all(seeds, _waits_of_pilot(longest)))
+        return self._measure(seeds, _waits_of_pilot(longest))
 
     def _refuse_turns(self, patience: int) -> None:
         """Raise ``GaveUp`` if the model allows that no leader lasts."""
@@ -182,7 +195,7 @@ class _Sampling:
         everything = self.measured
         runs = everything[everything["ending"] != WITHOUT_FAULT]
         has_two_leaders = TWO_LEADERS.mask(everything)
-        if not runs.size and not has_two_leaders.any():
+        if not runs.size and not (has_two_leaders | BROKE_INVARIANT.mask(everything)).any():
             waited = self._experiment.with_unit(self._in_unit(self._waits.patience))
             problem = f"{' and '.join(self._experiment.strikes)} cannot strike within {waited} in a settled cluster"
             raise GaveUp(f"{problem}: give another fault, or add one that makes it possible, such as crashes=1")
@@ -190,6 +203,7 @@ class _Sampling:
         is_lost = NEVER_RECOVERED.mask(runs)
         is_unled = NEVER_LED.mask(runs)
         failed = {failure: np.flatnonzero(failure.mask(everything)) for failure in FAILURES}
+        broken = Counter(everything["broken_invariant"][failed[BROKE_INVARIANT]].tolist())
         tick = float(self._sampler.tick)
 
         def distribution(values: NDArray[np.generic], is_endless: NDArray[np.bool_]) -> Distribution:
@@ -202,13 +216,15 @@ class _Sampling:
             model=self._request.name,
             seed=self._seed,
             runs=everything.size,
-            without_leader=distribution(runs["outage"] * tick, is_lost & (runs["is_outage_open"] != 0)),
+            without_leader=distribution(runs["outage"] * tick, stays_without_leader(runs)),
             until_all_follow=distribution(runs["recovery"] * tick, is_lost),
             messages=distribution(runs["messages"], is_lost) if has_messages else None,
             recovered=int(((everything["ending"] == RECOVERED) & ~has_two_leaders).sum()),
             never_recovered=failed[NEVER_RECOVERED].size,
             never_had_leader=failed[NEVER_LED].size,
             two_leaders=failed[TWO_LEADERS].size,
+            missed_deadline=failed[LATE].size,
+            invariants={self._experiment.invariants[number - 1].name: count for number, count in broken.items()},
             message_rate=mean_of(rates) if has_messages and not self._experiment.is_cold else None,
             experiment=self._experiment,
             unelectable=int((is_lost & (runs["can_elect"] == 0)).sum()),

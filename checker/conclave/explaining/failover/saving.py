@@ -1,8 +1,9 @@
 """Turns a run that has failed into a ``SavedRun``, for ``conclave replay``.
 
-A run with two leaders is a counterexample as it is. One without a leader has only been given up, so it needs a loop or
-a last state in which nothing happens. Times that are drawn finely rarely repeat, and some are no times of the model. So
-if the sampled runs yield no counterexample, runs with the model's own ticks are taken. The replay judges each.
+A run that violates an invariant is a counterexample as it is. One without a leader has only been given up, so it needs
+a loop or a last state in which nothing happens. Times that are drawn finely rarely repeat, and some are no times of the
+model. So if the sampled runs yield no counterexample, runs with the model's own ticks are taken. The replay judges
+each.
 """
 
 from collections import defaultdict
@@ -17,8 +18,8 @@ from typing import NamedTuple
 import numpy as np
 
 from conclave.base.deadline import interruptible
-from conclave.engines.zones.failovers import MEASUREMENT, Waits
-from conclave.explaining.failover.failures import TWO_LEADERS, Failure
+from conclave.engines.zones.failovers import Waits
+from conclave.explaining.failover.failures import NEVER_LED, NEVER_RECOVERED, Failure
 from conclave.explaining.failover.result import FailoverTimes
 from conclave.explaining.failover.sampler import Sampler
 from conclave.explaining.failover.subject import Failovers
@@ -53,13 +54,13 @@ def failed_run(request: Request, times: FailoverTimes) -> FailedRun | None:
         return None
 
     model = times.experiment.model
-    name = (failure.claims_in(model) or failure.properties)[0]
+    name = (times.claims_against(failure) or failure.properties)[0]
     fallback = None
     with interruptible(request.deadline), closing(_traces(request, times, failure)) as traces:
         for trace in traces:
             whole = _saved(request, trace, name)
             fallback = fallback or FailedRun(failure, whole, is_counterexample=False)
-            loops = () if failure is TWO_LEADERS else _loops(trace)
+            loops = _loops(trace) if failure in (NEVER_LED, NEVER_RECOVERED) else ()
             lassos = (replace(whole, steps=whole.steps[:end], loop_start=start) for start, end in loops)
             for saved in (*lassos, whole):
                 if replay_saved(model, saved).verdict is not None:
@@ -72,20 +73,21 @@ def _traces(request: Request, times: FailoverTimes, failure: Failure) -> Generat
     subject = Failovers.of(times.experiment.model)
     with closing(subject.sampler(request, times.experiment)) as sampler:
         tick = sampler.tick
-        if (trace := sampler.trace(times.failed_seeds[failure], times.waits, failure is TWO_LEADERS)) is not None:
+        if (trace := sampler.trace(times.failed_seeds[failure], times.waits, failure.events)) is not None:
             yield trace
 
     with closing(subject.sampler(request, times.experiment, is_replayable=True)) as sampler:
         waits = Waits(*(ceil(time * tick / sampler.tick) for time in times.waits))
-        for seed in islice(_failing_seeds(sampler, waits, failure, Random(times.seed)), _TRIES):
-            if (trace := sampler.trace(seed, waits, failure is TWO_LEADERS)) is not None:
+        for seed in islice(_failing_seeds(sampler, waits, failure, times), _TRIES):
+            if (trace := sampler.trace(seed, waits, failure.events)) is not None:
                 yield trace
 
 
-def _failing_seeds(sampler: Sampler, waits: Waits, failure: Failure, random: Random) -> Iterator[int]:
+def _failing_seeds(sampler: Sampler, waits: Waits, failure: Failure, times: FailoverTimes) -> Iterator[int]:
+    random = Random(times.seed)
     for _ in range(_BATCHES):
         seeds = [random.getrandbits(64) for _ in range(sampler.batch)]
-        has_failed = failure.mask(np.array(sampler.measure_all(seeds, waits), MEASUREMENT))
+        has_failed = failure.mask(sampler.table(seeds, waits, times.experiment.deadline))
         yield from (seeds[k] for k in np.flatnonzero(has_failed))
 
 

@@ -7,6 +7,7 @@ Start with ``LiveChecker.check``.
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import AbstractContextManager, closing, nullcontext, suppress
 from dataclasses import replace
+from fractions import Fraction
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
@@ -208,6 +209,17 @@ class NodeFailovers(Failovers):
 
     def require_durations(self) -> None:
         """Its timers have them."""
+        if self.model.parameters["recovery_within"]:
+            problem = "these runs measure how long recovery takes, and do not check recovery_within"
+            raise UsageError(f"{problem}: give recovery_within=0, and leader_within for a deadline")
+
+    def deadline(self) -> Fraction | None:
+        model: Any = self.model
+        limit = model._constants.leader_within
+        return None if limit is None else Fraction(limit)
+
+    def can_check(self, prop: Property) -> bool:
+        return False
 
     def has_latency(self) -> bool:
         return True

@@ -89,11 +89,11 @@ class NodeSampler(Sampler):
 
         return self._search.repeating(take)
 
-    def trace(self, seed: int, waits: Waits, ends_at_two_leaders: bool) -> Trace | None:
+    def trace(self, seed: int, waits: Waits, events: str | None) -> Trace | None:
         if not self._is_replayable:
             return None
         run = self._take(seed, waits)
-        choices = run.recorded(int(run.result["events_until_two_leaders"]) if ends_at_two_leaders else None)
+        choices = run.recorded(int(run.result[events]) if events else None)
         model = self._search.rules.model
         finding = LiveViolation("", choices, model._constants.world)
         trace = Replayer(model, self._deadline, has_new_libraries=False).repeat(finding)
