@@ -31,9 +31,7 @@ def test_without_a_deadline_there_is_no_share():
 @pytest.mark.parametrize(("deadline", "missed"), [("230ms", 0), ("0.229s", 20)])
 def test_the_deadline_counts_while_a_fault_lasts_and_may_be_reached(deadline, missed):
     """The stall begins with the next heartbeat, so the standby takes over exactly 230 later."""
-    times = measure_failover(
-        Yielding, slow_links=1, longest_stall=2000, n=3, crashes=0, leader_within=deadline, runs=20
-    )
+    times = measure_failover(Yielding, slow_links=2, longest_stall=2000, n=3, leader_within=deadline, runs=20)
     assert times.missed_deadline == missed
 
 

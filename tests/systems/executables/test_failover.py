@@ -4,9 +4,9 @@ import json
 
 import pytest
 
-from conclave import measure_failover
+from conclave import Param, measure_failover
 from conclave.command.main import main
-from conclave.errors import ModelMistake
+from conclave.errors import ModelMistake, UsageError
 from tests.systems.executables import running
 from tests.systems.executables.running import Lease, Voter
 
@@ -90,3 +90,20 @@ def test_a_leader_whose_links_all_stall_does_not_work():
     """A follower waits at least 150 ms after the last heartbeat, which comes every 50 ms."""
     times = measure_failover(Voter, n=3, slow_links=2, longest_stall=2000, latency=0, runs=12)
     assert max(times.without_leader.values) >= 150 - 50  # in other runs, both stalls hit the same link
+
+
+@pytest.mark.parametrize(("seconds", "missed"), [(0.5, 6), (2, 0)])
+def test_the_deadline_is_in_seconds(seconds, missed):
+    """The lease has 700 to 1000 ms left, and the rival asks every 300 ms."""
+
+    class Hurried(Lease):
+        leader_within = Param(3)
+
+    times = measure_failover(Hurried, n=2, leader_within=seconds, runs=6)
+    assert (times.missed_deadline, times.passed) == (missed, not missed)
+    assert times.experiment.unchecked == ("holds the lease",)
+
+
+def test_a_limit_on_recovery_is_refused():
+    with pytest.raises(UsageError, match="give recovery_within=0"):
+        measure_failover(Voter, recovery_within=100, runs=1)

@@ -54,4 +54,4 @@ FAILURES = (TWO_LEADERS, BROKE_INVARIANT, NEVER_LED, NEVER_RECOVERED, LATE)
 
 def stays_without_leader(runs: Measurements) -> NDArray[np.bool_]:
     """Select the runs whose time without a leader counts as infinite."""
-    return NEVER_LED.mask(runs) | (NEVER_RECOVERED.mask(runs) & (runs["is_outage_open"] != 0))
+    return NEVER_LED.mask(runs) | (NEVER_RECOVERED.mask(runs) & runs["is_outage_open"].astype(np.bool_))

@@ -46,8 +46,8 @@ def _undoings(fault: str, history: History) -> Iterator[_Undoing]:
 
 
 def _refusal(undoing: _Undoing) -> str:
-    fault, step = undoing.fault.name, undoing.step.method
-    problem = f"{fault} would last no time, since {step} has no duration and undoes it at once"
+    step = undoing.step.method
+    problem = f"{undoing.fault.name} would last no time, since {step} has no duration and undoes it at once"
     remedy = f"make {step} a @timeout whose after= says how long the fault lasts"
     if undoing.step.network is not None:
         remedy = "give the messages a latency=, or end the fault in a @timeout whose after= says how long it lasts"

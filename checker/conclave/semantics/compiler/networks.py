@@ -1,4 +1,7 @@
-"""Symbolic execution of network operations: sending, inspecting and dropping messages in transit."""
+"""Symbolic execution of network operations: sending, inspecting and dropping messages in transit.
+
+Start with ``operation``. A ``broadcast`` is a send to each end, under the condition that it is a target.
+"""
 
 from collections.abc import Iterable, Sequence
 from functools import partial
