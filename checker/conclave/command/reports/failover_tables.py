@@ -169,7 +169,7 @@ def _late(times: FailoverTimes) -> str:
     if times.missed_share is None:
         return _TOO_FEW
     percent = Estimate(*(100 * one for one in vars(times.missed_share).values()))
-    return f"{_failed(LATE, times)}: {percent} % ({percent.interval_text()} %)"
+    return f"{_failed(LATE, times)}: {percent.value:.4g} % ({percent.interval_text()} %)"
 
 
 def _rate(times: FailoverTimes) -> str:
