@@ -95,7 +95,7 @@ IMPLIES_LEADER = [
     ("rabbitmq", r"queue .*abdicates"),
     ("sentinel", r"\+promoted-slave"),
     ("zookeeper", r"leave FLE instance: leader= ?(?P<leader>\d+).*FOLLOWING"),
-    ("patroni", r"Lock owner: (?!None)(?P<leader>\w+)"),
+    ("patroni", r"Lock owner: (?!None)(?P<leader>\w+); I am (?!(?P=leader))"),
     ("patroni", r"Demoting self \((?:offline|immediate-nolock)|demot\w+ self because (?:failed|DCS|I do not)"),
 ]
 

@@ -17,6 +17,7 @@ class Ending(StrEnum):
     AWAITS_CONDITION = "went to await_condition"
 
     LOST_MAJORITY = "lost its majority"
+    DATABASE_DOWN = "found PostgreSQL not running"
     RESTARTED = "was restarted"
     """The leader has crashed without logging anything."""
 
@@ -31,5 +32,5 @@ FAILOVER_RESULTS = frozenset({Ending.FAILOVER_FINISHED, Ending.NO_REPLICA, Endin
 CAUSES = frozenset(Ending) - FAILOVER_RESULTS
 """These explain a later election. Any other end may be its effect."""
 
-OWN_DECISIONS = CAUSES - {Ending.LOST_MAJORITY, Ending.RESTARTED}
+OWN_DECISIONS = CAUSES - {Ending.LOST_MAJORITY, Ending.DATABASE_DOWN, Ending.RESTARTED}
 """With any other reason for stepping down, a leader may only be noticing that it was replaced long ago."""

@@ -73,6 +73,7 @@ class FactKind(Enum):
     SEEKS = "begins an election"
     GIVES_UP = "follows again"
     LOSES = "is no longer known to be a candidate"
+    YIELDS = "does what no leader does"
     LEADS = "leads"
     HOLDS = "still leads"
     ENDS = "leads no more"

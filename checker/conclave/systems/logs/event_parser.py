@@ -94,8 +94,8 @@ class EventParser:
         self.steps[-1].has.update(values)
         self.known.update(values)
 
-    def add_fact(self, kind: FactKind, term: int = 0, why: str = "") -> None:
-        self.facts.append(Fact(kind, self.name, self.entry.line, term, why))
+    def add_fact(self, kind: FactKind, term: int = 0, why: str = "", is_late: bool = False) -> None:
+        self.facts.append(Fact(kind, self.name, self.entry.line, term, why, is_late=is_late))
 
     def end_lead(self, why: str) -> None:
         if self.is_leader:

@@ -65,6 +65,7 @@ UNEXPLAINED = (
     "the model does not explain the line {place}, but no rule of the protocol is broken. Lines may be missing (try "
     "--missing 2), or the system does something that the model leaves out"
 )
+UNREAD_REMEDY = "Correct it if it is cut off or changed, or else remove it"
 NO_STEP = "no line shows a step of an election, so there is nothing to check: give logs that cover an election"
 UNKNOWN_SIZE = (
     "the lines name one member, and do not show the size of the cluster: add the logs of the other members, or give "
@@ -392,7 +393,7 @@ def _describe_unread_lines(logs: Logs) -> Iterator[str]:
         if version:
             yield f"{count} {'is' if len(lines) == 1 else 'are'} in the wording of {version}: {named}{more}"
         else:
-            yield f"{count} cannot be read: {named}{more}. Such a line is {UNREAD}. Correct it, or remove it"
+            yield f"{count} cannot be read: {named}{more}. Such a line is {UNREAD}. {UNREAD_REMEDY}"
 
 
 def doubts(logs: Logs, stuck: Sequence[StuckEvent], is_complete: bool) -> Iterator[str]:

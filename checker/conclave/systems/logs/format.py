@@ -32,7 +32,7 @@ IRRELEVANT = "nothing"
 UNNAMED = "member "
 """The prefix of the name of a member that must exist, although no line names it."""
 
-UNREAD = "cut off, changed, or in the wording of an unknown version"
+UNREAD = "in no wording that Conclave knows"
 
 Fields = Mapping[str, Any]
 """The values in a message, by the names of the groups of its pattern."""

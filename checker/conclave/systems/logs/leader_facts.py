@@ -15,6 +15,7 @@ CLOCK_SKEW_SECONDS = 2.0
 
 
 _ENDS_CANDIDACY = (ActKind.QUIT, ActKind.FAIL, ActKind.FOLLOW, ActKind.WIN, ActKind.START)
+_NOT_BY_LEADER = (ActKind.STAND, ActKind.YIELD)
 
 
 def facts_from_lines(logs: Logs) -> list[Fact]:
@@ -31,6 +32,8 @@ def _own_roles(evidence: Evidence) -> Iterator[Fact]:
             yield Fact(FactKind.HOLDS, node, act.line)
         elif act.kind in _ENDS_CANDIDACY and not act.is_pre_vote:
             yield Fact(FactKind.LOSES, node, act.line)
+        if evidence.has_votes and (act.kind in _NOT_BY_LEADER or (act.kind is ActKind.FOLLOW and act.other != node)):
+            yield Fact(FactKind.YIELDS, node, act.line)
 
 
 def _leaders_named_by_followers(evidence: Evidence, facts: Sequence[Fact]) -> list[Fact]:

@@ -83,6 +83,11 @@ class _Leadership:
     def is_late(self) -> bool:
         return self.election.is_late or self.election.is_implied
 
+    def close(self, stop: Fact) -> None:
+        """End it. If the leader has acted as a follower well before, lines are missing, and ``stop`` is of no use."""
+        if self.stop is None or stop.line.time <= self.stop.line.time + CLOCK_SKEW_SECONDS:
+            self.stop = stop
+
 
 class _End(NamedTuple):
     """The lines between which a leadership has ended. Either is None if no line sets that limit."""
@@ -128,19 +133,27 @@ def _split_at_elections(ordered: Sequence[Fact], logs: Logs) -> tuple[list[Fact]
             latest[fact.node] = _Leadership(fact)
             leaderships.append(latest[fact.node])
 
-        if fact.node in latest and _shows_leading(fact):
-            latest[fact.node].signs.append(fact.line)
-        if fact.kind is FactKind.ENDS and fact.node in latest:
-            latest.pop(fact.node).stop = fact
-        elif fact.kind is FactKind.STARTS and fact.node in latest:
-            latest.pop(fact.node).stop = replace(fact, kind=FactKind.ENDS, why=Ending.RESTARTED)
+        if (own := latest.get(fact.node)) is None:
+            continue
+        if own.stop is None and _shows_leading(fact):
+            own.signs.append(fact.line)
+        if fact.kind is FactKind.ENDS:
+            latest.pop(fact.node).close(fact)
+        elif fact.kind is FactKind.STARTS and not _is_by_lock(logs):  # a database may outlive its agent
+            latest.pop(fact.node).close(replace(fact, kind=FactKind.ENDS, why=Ending.RESTARTED))
+        elif fact.kind is FactKind.YIELDS and own.signs and fact.line.time > own.signs[0].time:
+            own.stop = own.stop or replace(fact, kind=FactKind.ENDS, is_late=True)
 
     # A voter logs when it stops leading, so until then it has written each line as a leader.
     if logs.evidence is not None and logs.evidence.has_votes:
         for node, leadership in latest.items():
-            if leadership.signs and (acts := logs.evidence.acts.get(node)):
+            if leadership.signs and leadership.stop is None and (acts := logs.evidence.acts.get(node)):
                 leadership.signs.append(acts[-1].line)
     return prelude, leaderships
+
+
+def _is_by_lock(logs: Logs) -> bool:
+    return logs.evidence is not None and not logs.evidence.has_votes
 
 
 def _shows_leading(fact: Fact) -> bool:
@@ -170,7 +183,8 @@ def _rivals(current: _Leadership, leaderships: Sequence[_Leadership], start: int
         if not later.signs or later.election.node == current.election.node:
             continue
         since = later.signs[0].time
-        is_same_election = since - first <= CLOCK_SKEW_SECONDS and later.election.node not in seeking
+        is_same_term = 0 < current.election.term == later.election.term
+        is_same_election = is_same_term or (since - first <= CLOCK_SKEW_SECONDS and later.election.node not in seeking)
         has_stopped = current.stop is not None and current.stop.line.time <= since
         is_unopposed = not has_stopped and not _deposes(later, current, logs)
         if since < last or (is_same_election and is_unopposed):
@@ -179,8 +193,7 @@ def _rivals(current: _Leadership, leaderships: Sequence[_Leadership], start: int
 
 def _deposes(later: _Leadership, current: _Leadership, logs: Logs) -> bool:
     """Return whether an election ends the earlier leadership, even if that leader has not noticed."""
-    is_by_lock = logs.evidence is not None and not logs.evidence.has_votes
-    return is_by_lock or later.election.term > current.election.term
+    return _is_by_lock(logs) or later.election.term > current.election.term
 
 
 def _describe_overlap(current: _Leadership, rival: _Leadership) -> str:
@@ -191,12 +204,12 @@ def _describe_overlap(current: _Leadership, rival: _Leadership) -> str:
     text = (
         f"{old} and {new} lead at once, by their own lines and clocks: {new} leads at {since.when} ({since.location})"
     )
+    terms = current.election.term, rival.election.term
+    suffix = f"; their terms are {terms[0]} and {terms[1]}" if all(terms) else ""
     if last.time > since.time:
-        terms = current.election.term, rival.election.term
-        suffix = f"; their terms are {terms[0]} and {terms[1]}" if all(terms) else ""
         return f"{text}, and {old} still at {last.when} ({last.location}){suffix}"
     first = current.signs[0]
-    return f"{text}, and no line before that ends the lead of {old} from {first.when} ({first.location})"
+    return f"{text}, and no line before that ends the lead of {old} from {first.when} ({first.location}){suffix}"
 
 
 def _how_it_ended(stop: Fact | None) -> str:
@@ -288,8 +301,8 @@ def _lines_after_end(current: _Leadership, successor: _Leadership | None, logs: 
 
 
 def _replaces(later: Fact, earlier: Fact) -> bool:
-    is_of_older_term = 0 < later.term < earlier.term
-    return not (later.is_implied or is_of_older_term)
+    lacks_later_term = 0 < later.term <= earlier.term
+    return not (later.is_implied or lacks_later_term)
 
 
 def _last_sign_of_life(current: _Leadership, latest_end: Line | None) -> Line | None:

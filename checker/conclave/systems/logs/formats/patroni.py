@@ -12,14 +12,15 @@ from itertools import pairwise
 
 from conclave.language.params import UNLIMITED
 from conclave.semantics.traces.trace_text import printable
-from conclave.systems.logs.endings import Ending
-from conclave.systems.logs.event import MAYBE_RESTART, Fact, FactKind, Logs
+from conclave.systems.logs.event import Logs
 from conclave.systems.logs.event_parser import EventParser, build_logs
 from conclave.systems.logs.format import Fields, LogEntry, LogFormat, MemberLogs, finder
-from conclave.systems.logs.formats.patroni_acts import ASIDES, HANG_SECONDS, HOLDS, REASONS, STEPS_DOWN, evidence
+from conclave.systems.logs.formats.patroni_acts import ASIDES, HANG_SECONDS, HOLDS, REASONS, evidence
 from conclave.systems.logs.formats.patroni_demotions import with_slow_demotions
+from conclave.systems.logs.formats.patroni_leaders import leader_facts
 from conclave.systems.logs.formats.patroni_lines import KEYWORDS, PATTERNS, REMARKS, is_relevant, mentions
-from conclave.systems.logs.formats.patroni_primaries import with_slow_promotions, with_unlocked_primaries
+from conclave.systems.logs.formats.patroni_primaries import with_unlocked_primaries
+from conclave.systems.logs.formats.patroni_promotions import with_slow_promotions
 from conclave.systems.logs.log_line import Line
 
 LOCK_PATTERNS = (*HOLDS, "follow", "offline", "demote", "release")
@@ -41,6 +42,8 @@ class _PatroniParser(EventParser):
         super().__init__(name)
         self.names = name, own_id
         self.last: Line | None = None
+        self.since = 0.0
+        """The time at which it last became the primary."""
         self.may_own = False
         """Whether the member holds the lock, unless it has expired."""
         self.saw_other = False
@@ -61,12 +64,10 @@ class _PatroniParser(EventParser):
     def on_start(self, fields: Fields) -> None:
         if self.last is None:
             self.observe()
-            self.add_fact(FactKind.STARTS, why=MAYBE_RESTART)
         elif self.recovery_step != "restart":
-            self.end_lead(Ending.RESTARTED)
+            self.is_leader = False
             self.stop("crash", "restart")
             self.sees = None
-            self.add_fact(FactKind.STARTS, why="again")
 
     def stop(self, step: str, recovery_step: str) -> None:
         """Add a fault that stopped the agent right after its last line."""
@@ -83,7 +84,6 @@ class _PatroniParser(EventParser):
         """Handle taking the lock. If its own lock expired and nobody else took it, the model sees a resumption."""
         if self.is_leader:
             self.stop("hang", "go_on")
-            self.end_lead("took the lock anew")
         self.recover()
         self.begin(None if self.may_own else "take", message=None, given={"writes": False})
         self.win()
@@ -102,16 +102,14 @@ class _PatroniParser(EventParser):
         self.is_leader = True
         self.may_own = True
         self.sees = self.name
-        is_implied = self.entry.fields.get("is_implied", False)
-        is_late = self.entry.name == "lead" or self.entry.fields.get("is_late", False)
-        self.facts.append(Fact(FactKind.LEADS, self.name, self.entry.line, is_implied=is_implied, is_late=is_late))
+        self.since = self.entry.line.time
+
+    def was_silent(self) -> bool:
+        return self.last is not None and self.entry.line.time - self.last.time > HANG_SECONDS
 
     def on_follow(self, fields: Fields) -> None:
-        if self.is_leader and self.last is not None:
-            if self.saw_other or self.entry.line.time - self.last.time > HANG_SECONDS:
-                self.stop("hang", "go_on")
-            why = f"followed {fields['leader']}"
-            self.facts.append(Fact(FactKind.ENDS, self.name, self.entry.line, why=why, is_late=True))
+        if self.is_leader and (self.saw_other or self.was_silent()):
+            self.stop("hang", "go_on")
 
         if self.recovery_step is not None or fields["leader"] != self.sees:
             self.recover()
@@ -122,14 +120,13 @@ class _PatroniParser(EventParser):
         self.sees = fields["leader"]
 
     def on_offline(self, fields: Fields) -> None:
-        self.step_down(STEPS_DOWN["offline"])
+        self.step_down()
 
     def on_demote(self, fields: Fields) -> None:
         """Handle a lost or unrenewed lock, which the model treats as an outage of the store."""
-        if self.is_leader and self.last is not None and self.entry.line.time - self.last.time > HANG_SECONDS:
+        if self.is_leader and self.was_silent():
             self.stop("hang", "go_on")
-        is_lost = self.saw_other or fields.get("cause") == "do not have"
-        self.step_down("had lost the lock" if is_lost else Ending.NOT_RENEWED)
+        self.step_down()
 
     def on_demoted(self, fields: Fields) -> None:
         """Old versions log only this result of a demotion; later ones announce the demotion first."""
@@ -138,13 +135,13 @@ class _PatroniParser(EventParser):
         elif self.is_leader:
             self.on_demote(fields)
 
-    def step_down(self, why: str) -> None:
+    def step_down(self) -> None:
         """Stop accepting writes, whoever holds the lock."""
         self.recover()
         self.begin("outage", message=None)
         self.after(writes=False)
         self.recovery_step = "outage_ends"
-        self.end_lead(why)
+        self.is_leader = False
 
     def on_release(self, fields: Fields) -> None:
         if self.may_own and self.recovery_step is None:
@@ -152,7 +149,7 @@ class _PatroniParser(EventParser):
             self.after(writes=False)
             self.may_own = False
             self.sees = None
-        self.end_lead(STEPS_DOWN["release"])
+        self.is_leader = False
 
 
 def _implied_takeovers(members: MemberLogs) -> dict[str, list[LogEntry]]:
@@ -173,8 +170,7 @@ def _implied_takeovers(members: MemberLogs) -> dict[str, list[LogEntry]]:
             if is_unlogged:
                 synthetic = takeovers.setdefault(named, [])
                 if entry.name != "take":
-                    is_implied = entry.name not in (*HOLDS, "follow")
-                    synthetic.append(replace(entry, name="take", fields={"is_implied": is_implied, "is_late": True}))
+                    synthetic.append(replace(entry, name="take", fields={}))
             owner = named
     return takeovers
 
@@ -233,7 +229,7 @@ def _read(members: MemberLogs) -> Logs:
 
         # No line shows a lock expire, so a holder that falls silent and is replaced is taken to have crashed.
         if member.last is not None and member.may_own and member.recovery_step is None:
-            since = member.facts[-1].line.time
+            since = member.since
             last_takes = {peer: times[-1] for peer, times in takes.items() if times and peer != name}
             is_replaced = any(time + _clock_offset(members, name, peer) > since for peer, time in last_takes.items())
             if name in members.missing or (is_replaced and not _is_overtaken(name, members, member.last, takes, since)):
@@ -243,7 +239,7 @@ def _read(members: MemberLogs) -> Logs:
     parameters = {"hangs": UNLIMITED, "party_cuts": UNLIMITED, "hand_overs": UNLIMITED}
     logs = build_logs(parsers, members.missing, parameters, evidence(members))
     notes = (*logs.notes, *_quote_remarks(members))
-    logs = replace(logs, notes=notes, needs_order=True, hint=_describe_contention(members))
+    logs = replace(logs, facts=leader_facts(members), notes=notes, needs_order=True, hint=_describe_contention(members))
     for add_findings in (with_unlocked_primaries, with_slow_demotions, with_slow_promotions):
         logs = add_findings(logs, members)
     return logs

@@ -3,7 +3,6 @@
 from collections.abc import Iterator, Sequence
 
 from conclave.systems.logs.acts import Act, ActKind, Evidence
-from conclave.systems.logs.endings import Ending
 from conclave.systems.logs.format import LogEntry, MemberLogs
 
 HANG_SECONDS = 15.0
@@ -12,7 +11,7 @@ HANG_SECONDS = 15.0
 HOLDS = ("take", "resume", "lead")
 """The lines in which a member says that it has the lock."""
 
-ASIDES = ("reason", "demoting", "promoting", "unlocked", "failsafe", "left_running")
+ASIDES = ("reason", "demoting", "promoting", "unlocked", "failsafe", "left_running", "stopped")
 """The lines that are neither steps nor acts. Notes and findings quote them."""
 
 REASONS = {
@@ -22,14 +21,6 @@ REASONS = {
     "unfit": "is not healthy enough",
     "barred": "is not allowed to promote",
 }
-
-STEPS_DOWN = {
-    **dict.fromkeys(("offline", "DCS is not"), Ending.NO_STORE),
-    **dict.fromkeys(("demote", "failed to update"), Ending.NOT_RENEWED),
-    "do not have": "had lost the lock",
-    "release": Ending.RELEASED,
-}
-"""Reasons for stepping down, by pattern name or by the logged cause."""
 
 
 def evidence(members: MemberLogs) -> Evidence:
@@ -59,17 +50,13 @@ def _acts(entries: Sequence[LogEntry]) -> Iterator[Act]:
                 yield Act(ActKind.FOLLOW, line, other=entry.fields["leader"])
             case "offline" | "demote" | "release" | "demoted":
                 yield Act(ActKind.DROP, line)
-                yield Act(ActKind.IMPLY, line, why=STEPS_DOWN[entry.fields.get("cause", entry.name)])
             case "renewal_fails":
-                yield Act(ActKind.IMPLY, line)
                 continue  # this line is only the first half of a loop
             case name if name in ASIDES:
                 continue
-            case "owner" if entry.fields["owner"] != "None":
-                yield Act(ActKind.IMPLY, line, other=entry.fields["owner"])
             case "lose":
                 yield Act(ActKind.STAND, line)
-                yield Act(ActKind.FAIL, line, why="another member got the lock first")
+                yield Act(ActKind.FAIL, line, why="failed to obtain the lock")
             case name if name in REASONS:
                 yield Act(ActKind.FAIL, line, why=REASONS[name])
 

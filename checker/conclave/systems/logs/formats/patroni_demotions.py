@@ -3,7 +3,6 @@
 In the model a demotion is one step, at its first line. A real one lasts until PostgreSQL has stopped.
 """
 
-import re
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
@@ -12,10 +11,8 @@ from conclave.systems.logs.event import Fact, FactKind, Logs
 from conclave.systems.logs.format import LogEntry, MemberLogs
 from conclave.systems.logs.formats.patroni_acts import HANG_SECONDS
 from conclave.systems.logs.formats.patroni_periods import Period, describe_line
+from conclave.systems.logs.formats.patroni_roles import Role, role_of
 from conclave.systems.logs.log_line import Line
-
-_SAYS_DEMOTION = re.compile(r"[Dd]emot(?:ing|ed) (?:self|myself|primary)|lost leader lock")
-_OVER = ("follow", "follow_owner", "release", "unreachable", "start", "take", "resume", "lead")
 
 _LEFT_OUT = "{node} may have stayed primary after {place}, where the model demotes it at once: check PostgreSQL's log"
 
@@ -35,29 +32,32 @@ class _Demotion(Period):
 
 def _demotions(node: str, entries: Sequence[LogEntry]) -> Iterator[_Demotion]:
     current: _Demotion | None = None
+    may_be_primary = True
     for entry in entries:
-        is_demoting = entry.fields.get("renews") or _SAYS_DEMOTION.search(entry.line.message)
-        if current is None:
-            if is_demoting:
-                current = _Demotion(node, [entry])
-        elif entry.name in _OVER:
+        role = role_of(entry)
+        # A graceful demotion is still "in progress" after the release of the lock, while the standby starts.
+        if role is Role.DEMOTES or (role is Role.WILL_DEMOTE and (current or may_be_primary)):
+            current = current or _Demotion(node, [])
+            current.entries.append(entry)
+        elif current is not None and (role or entry.name in ("unreachable", "start")):
             yield replace(current, after=entry)
             current = None
-        elif is_demoting or entry.name == "demoting":
-            current.entries.append(entry)
+        if role is not None:
+            may_be_primary = role in (Role.PRIMARY, Role.PROMOTES)
     if current is not None:
         yield current
 
 
 def with_slow_demotions(logs: Logs, members: MemberLogs) -> Logs:
-    """Report each demotion that outlasts a loop, or during which another member takes the lock."""
+    """Report each demotion that outlasts a loop or the log, or during which another member takes the lock."""
     takes = [(node, entry.line) for node, log in members.entries.items() for entry in log if entry.name == "take"]
     for node, entries in members.entries.items():
         for demotion in _demotions(node, entries):
             first = demotion.first
             last = demotion.last
             rivals = [(other, line) for other, line in takes if other != node and first.time < line.time < last.time]
-            if rivals or len(demotion.renewals) > 1 or last.time - first.time > HANG_SECONDS:
+            is_only_announced = demotion.after is None and role_of(demotion.entries[-1]) is Role.WILL_DEMOTE
+            if rivals or is_only_announced or len(demotion.renewals) > 1 or demotion.seconds > HANG_SECONDS:
                 is_doubtful = rivals or not demotion.is_finished
                 logs = replace(
                     logs,
@@ -80,12 +80,7 @@ def _corrected(facts: Sequence[Fact], demotion: _Demotion) -> Iterator[Fact]:
 
 
 def _describe(demotion: _Demotion, rivals: Sequence[tuple[str, Line]]) -> str:
-    first = demotion.first
-    last = demotion.last
-    parts = [
-        f"{demotion.node} is demoting itself for {last.time - first.time:.1f} s, "
-        f"from {describe_line(first)} to {describe_line(last)}"
-    ]
+    parts = [f"{demotion.node} is demoting itself {demotion.text}"]
     if demotion.renewals:
         parts.append(f"it renews its lock {plural(len(demotion.renewals), 'time')} meanwhile")
     parts += [f"{node} takes the lock at {describe_line(line)}" for node, line in rivals]

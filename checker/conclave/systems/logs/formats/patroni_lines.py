@@ -13,7 +13,7 @@ I_AM = r"no action\. +[Ii] am (?:a secondary )?(?:\((?P<me>[^)]+)\),? )?"
 """Up to version 2.0 the line names no member, and 2.1 has several wordings."""
 
 PRIMARY = "(?:primary|master)"
-PROMOTED = r"promoted self to (?:a standby )?leader"
+PROMOTED = r"(?P<promotes>promoted self to (?:a standby )?leader)"
 IN_RECOVERY = r"(?P<is_pending>, in recovery \(promotion has not completed\))?"
 
 END = r"(?![,;:.]? \(?\w)"
@@ -25,7 +25,6 @@ DEMOTING = r"demoting self|(?:failover|switchover): demote|(?:manual|scheduled) 
 CANCELLED = (
     r"Releasing the leader key voluntarily because the pre-promote script failed"
     r"|Promotion cancelled because the pre-promote script failed|Not promoting self because watchdog .+"
-    r"|cancelled promotion because DCS is not accessible"
 )
 """The words in which a member says that it will not become the primary after all."""
 
@@ -40,15 +39,15 @@ REMARKS = "|".join((
     r"starting as readonly because i had the session lock",
     rf"{PRIMARY} start has timed out, but continuing to wait because failover is not possible",
     CANCELLED,
+    "cancelled promotion because DCS is not accessible",
 ))  # fmt: skip
 """The words in which a member says why it is not the primary, or no longer."""
 
 HARMLESS = (
     # Other lines show the step.
-    r"Demoting self \((?:graceful|immediate|demote-cluster)\)", r"no action\. I am \([^)]+\)\s*$",
-    "updated leader lock during", "demoting to a standby cluster", "starting after demotion",
-    rf"starting {PRIMARY} after failure", "starting as a standby leader because", "Could not take out TTL lock",
-    "(?:starting as|failed to configure) a secondary after offline demotion", "follow after offline demotion",
+    r"Demoting self \(demote-cluster\)", r"no action\. I am \([^)]+\)\s*$",
+    "updated leader lock during", "demoting to a standby cluster", "starting as a standby leader because",
+    "Could not take out TTL lock", "(?:failed to configure a secondary|follow) after offline demotion",
     "promote in progress", "PostgreSQL promote cancelled", "pre_promote script `", "cleared rewind state after",
     "failover key after acquiring leader lock", r"Unexpected exception raised from \w+leader",
     "I am the leader but not owner of the lease", "Recreating the leader (?:key|ZNode) due to",
@@ -69,6 +68,7 @@ HARMLESS = (
     "Setting leader to", "Inconsistent state of /sync key", rf"Waiting for {PRIMARY} to release us",
     r"[Ll]ogical (?:replication )?slots", r"[Pp]hysical slot", rf"{PRIMARY}: history=", "Leader is still in_recovery",
     r"Failed to rewind", r"Can not use \S+ for rewind", "Exception when working with (?:leader|master|primary)",
+    "Could not register service",
 )  # fmt: skip
 
 PATTERNS = {
@@ -76,33 +76,41 @@ PATTERNS = {
     "follow": rf"{I_AM}(?:a secondary, )?and following a (?:standby )?leader \((?P<leader>[^)]+)\){END}",
     "follow_owner": rf"{I_AM}and i am following a (?:standby )?leader{END}",
     "owner": r"Lock owner: (?P<owner>\S+); I am (?P<me>\S+)",
-    "demoting": rf"(?P<renews>updated leader lock during )(?:{DEMOTING})|(?:{DEMOTING}).* in progress\s*$",
+    "demoting": rf"(?P<renews>updated leader lock during )(?:{DEMOTING})|(?:{DEMOTING}).* in progress\s*$"
+    r"|Demoting self \((?:graceful|immediate)\)|(?:failover|switchover): demoting myself",
     "promoting": r"(?P<is_pending>updated leader lock during promote|Postponing promotion because"
     rf"|waiting to become {PRIMARY} after promote)",
     "start": r"Using default value thread_stack_size|Patroni global thread_pool_size",
-    "take": rf"(?:{PROMOTED} by acquiring session lock|initialized a new cluster|acquired session lock as a leader)"
-    rf"{IN_RECOVERY}{END}",
+    "take": rf"(?:{PROMOTED} by acquiring session lock|(?P<is_new>initialized a new cluster)"
+    rf"|acquired session lock as a leader){IN_RECOVERY}{END}",
     "resume": rf"{PROMOTED} because [Ii] had the session lock{END}",
     "unlocked": rf"continue to run as {PRIMARY} (?:without lock|after failing to update leader lock)",
     "failsafe": r"continue to run as a leader because failsafe mode is enabled",
     "left_running": r"Leader key is not deleted and Postgresql is not stopped|PostgreSQL shutdown failed, leader key",
-    "offline": r"Demoting self \(offline|cancelled promotion because DCS is not accessible",
-    "demote": r"Demoting self \(immediate-nolock|Lost lock while starting up|lost leader (?:lock during|before)",
-    "demoted": r"demot(?:ed|ing) self because (?:[Ii] )?(?P<cause>failed to update|DCS is not|do not have)",
+    "offline": r"Demoting self \((?P<cause>offline)|(?P<cancels>cancelled promotion) because DCS is not accessible",
+    "demote": r"Demoting self \(immediate-nolock|(?P<cancels>lost leader before)"
+    r"|(?P<cause>(?P<is_stopped>Lost lock)(?= while starting up)|lost leader lock(?= during))",
+    "demoted": r"demot(?:ed|ing) self (?:because|after) (?:[Ii] )?"
+    r"(?P<cause>failed to update|DCS is not|do not have|trying and failing|am not the healthiest|am not allowed)",
     "renewal_fails": r"ERROR\W+failed to update leader lock|^failed to update leader lock",
-    "release": r"Leader key released|removed leader (?:lock because|key after)",
+    "release": rf"Leader key released|(?P<is_standby>removed leader lock because postgres is not running as {PRIMARY})"
+    r"|(?P<is_stopped>removed leader (?:lock because|key after))",
+    "stopped": rf"(?P<is_down>Postgresql is not running|starting {PRIMARY} after failure|doing crash recovery in a"
+    r"|(?:Primary|Master) crashed\. Failing over)|starting (?:after demotion|as a secondary|as readonly because)"
+    r"|Demoting self because (?:crash recovery|\w+ startup) is taking too long",
     "unreachable": r"(?<!because )DCS is not accessible",
     "not_renewed": r"not promoting because failed to update leader lock",
     "lose": r"after trying and failing to obtain lock",
     "behind": r"because i am not the healthiest node",
     "unfit": r"not healthy enough for leader race",
-    "barred": rf"because I am not allowed to (?:promote|become {PRIMARY})",
-    "reason": REMARKS,
+    "barred": r"because I am not allowed to promote",
+    "reason": rf"(?P<cancels>{CANCELLED})|{REMARKS}",
     IRRELEVANT: "|".join(HARMLESS),
 }
 KEYWORDS = (
     "no action", "thread_", "initialized a new", "eader", "rimary", "aster", "romot", "emot", "ock", "DCS is not",
     "health", "Got response from", "Request failed to", "Wal position of", "standby status",
+    "Postgresql is not", "crash recovery in a", "as a secondary",
 )  # fmt: skip
 
 _OWN_WORDS = re.compile(rf"promoted self|no action\b|Demoting|Leader key|Lock owner|to run as {PRIMARY}")

@@ -23,11 +23,16 @@ class Period:
         return self.entries[-1].line
 
     @property
+    def seconds(self) -> float:
+        return self.last.time - self.first.time
+
+    @property
     def text(self) -> str:
         if self.first is self.last:
             return f"at {describe_line(self.first)}"
-        seconds = self.last.time - self.first.time
-        return f"for {seconds:.1f} s, from {describe_line(self.first)} to {describe_line(self.last)}"
+        minutes, seconds = divmod(int(self.seconds), 60)
+        length = f"{minutes} min {seconds} s" if minutes >= 10 else f"{self.seconds:.1f} s"
+        return f"for {length}, from {describe_line(self.first)} to {describe_line(self.last)}"
 
 
 def describe_line(line: Line) -> str:

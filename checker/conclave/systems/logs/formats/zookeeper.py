@@ -134,7 +134,8 @@ class _ZooKeeperParser(EventParser):
         if state == "LEADING" and self.is_leader is False:
             self.add_fact(FactKind.LEADS, self.round)
         elif state != "LEADING" and self.is_leader:
-            self.add_fact(FactKind.ENDS, self.round, f"became {state}" if state else Ending.RESTARTED)
+            is_late = state not in ("LOOKING", "")  # a leader looks for another one before it can follow
+            self.add_fact(FactKind.ENDS, self.round, f"became {state}" if state else Ending.RESTARTED, is_late)
         self.is_leader = state == "LEADING"
 
     def take_proposal(self) -> dict[str, Any]:
