@@ -45,7 +45,8 @@ def test_a_periodic_line_does_not_date_an_election(tmp_path, capsys):
         "08:00:50 INFO: no action. I am (x), a secondary, and following a leader (y)",
     ]
     _, output = explained(tmp_path, capsys, "patroni", lines)
-    assert "x before 08:00:00 until 08:00:30" in output and "y before 08:00:50 at most 20.0 s" in output
+    assert "x before 08:00:00 until 08:00:30" in output
+    assert "y, says a follower before 08:00:50 at most 20.0 s" in output
     assert "could not renew its lock" in output and "y already ran" not in output
 
 

@@ -76,6 +76,7 @@ def test_a_log_that_begins_with_a_demotion(tmp_path: Path) -> None:
     result = explained("patroni", tmp_path, a=a, b=B_FOLLOWS[1:])
     assert rows(result) == [("a", "00:00", "00:00", "it failed to obtain the lock")]
     assert result.leads[0].is_late and not result.failures
+    assert explained("patroni", tmp_path, a=[*a, (40, RESUMES)], b=B_FOLLOWS[1:]).leads[-1].gap == 40
 
 
 @pytest.mark.parametrize(
@@ -112,7 +113,7 @@ def test_a_promotion_lasts_until_a_line_shows_the_standby(tmp_path: Path, text: 
     assert [lead.leader for lead in result.leads] == ["a"] and not result.logs.unread
 
 
-@pytest.mark.parametrize("pending", [[(41, PENDING)], [(50, RESUMES), (60, RESUMES)]])
+@pytest.mark.parametrize("pending", [[(41, PENDING)], [(50, "promote in progress")], [(50, RESUMES), (60, RESUMES)]])
 @pytest.mark.parametrize("after", [[], [(90, STARTS)], [(90, "Postgresql is not running.")]])
 def test_a_promotion_that_has_not_ended(tmp_path: Path, pending: Log, after: Log) -> None:
     result = explained("patroni", tmp_path, a=A_LEADS, b=[*B_FOLLOWS, (40, TAKES), *pending, *after])
@@ -136,6 +137,7 @@ def test_a_primary_that_is_demoted_only_after_a_restart_of_patroni(tmp_path: Pat
     a = [*A_LEADS, (60, STARTS), (61, "Demoting self (immediate-nolock)"), (65, FOLLOWS.format("a", "b"))]
     result = explained("patroni", tmp_path, a=a, b=[*B_FOLLOWS, (40, TAKES), (50, LEADS.format("b"))])
     assert result.findings[0].startswith("a and b lead at once") and result.doubts
+    assert rows(result)[0] == ("a", "00:00", "01:01", "it demoted itself")
 
 
 @pytest.mark.parametrize("is_released", [False, True])
@@ -175,11 +177,19 @@ def test_a_later_leader_of_the_same_term_ends_no_leadership(tmp_path: Path) -> N
     assert rows(explained("etcd", tmp_path, **logs)) == [("a", "00:00", "", ""), ("b", "01:00", "", "")]
 
 
-def test_a_candidate_does_not_still_lead(tmp_path: Path) -> None:
+def test_an_etcd_follower_does_not_still_lead(tmp_path: Path) -> None:
+    a = [(0, "a1 became leader at term 2"), (60, "a1 became follower at term 3")]
+    assert not explained("etcd", tmp_path, a=a, b=[(30, "b2 became leader at term 3")]).findings
+
+
+@pytest.mark.parametrize(
+    "text", ["[Candidate] entering Candidate state in term 4", '[Follower] entering Follower state (Leader: "")']
+)
+def test_a_consul_server_in_another_role_does_not_still_lead(tmp_path: Path, text: str) -> None:
     def won(address: str, time: int, term: int) -> Log:
         texts = (f"Node at {address} [Candidate] entering Candidate state in term {term}", "Election won. Tally: 2")
         return [(time, f"raft: {text}") for text in (*texts, f"Node at {address} [Leader] entering Leader state")]
 
-    a = won("192.0.2.1:8300", 0, 2) + won("192.0.2.1:8300", 60, 4)[:1]
+    a = [*won("192.0.2.1:8300", 0, 2), (60, f"raft: Node at 192.0.2.1:8300 {text}")]
     result = explained("consul", tmp_path, a=a, b=won("192.0.2.2:8300", 30, 3))
     assert [lead.leader for lead in result.leads] == ["a", "b"] and not result.findings

@@ -97,9 +97,9 @@ class EventParser:
     def add_fact(self, kind: FactKind, term: int = 0, why: str = "", is_late: bool = False) -> None:
         self.facts.append(Fact(kind, self.name, self.entry.line, term, why, is_late=is_late))
 
-    def end_lead(self, why: str) -> None:
+    def end_lead(self, why: str, is_late: bool = False) -> None:
         if self.is_leader:
-            self.add_fact(FactKind.ENDS, self.term, why)
+            self.add_fact(FactKind.ENDS, self.term, why, is_late)
         self.is_leader = False
 
     def restart(self) -> None:

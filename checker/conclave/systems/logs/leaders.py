@@ -108,6 +108,7 @@ def leader_periods(facts: Sequence[Fact], logs: Logs) -> list[LeaderPeriod]:
         is_direct = _is_direct(current, successor, logs)
         end = _end_of(current, successor, is_direct, logs)
         is_beside = rival is not None and not _deposes(rival, current, logs)
+        is_beside |= successor is not None and _is_by_lock(logs) and _outlasts(current, successor)
         if is_beside:
             end = _End(current.signs[-1], current.stop.line if current.stop else None)
         is_lasting = successor is None and end.latest is None and _is_unchallenged(current, logs)
@@ -196,6 +197,11 @@ def _deposes(later: _Leadership, current: _Leadership, logs: Logs) -> bool:
     return _is_by_lock(logs) or later.election.term > current.election.term
 
 
+def _outlasts(current: _Leadership, successor: _Leadership) -> bool:
+    """Return whether the leader's own lines show it leading after the next election."""
+    return bool(current.signs) and current.signs[-1].time > successor.election.line.time
+
+
 def _describe_overlap(current: _Leadership, rival: _Leadership) -> str:
     old = current.election.node
     new = rival.election.node
@@ -272,7 +278,7 @@ def _is_direct(current: _Leadership, successor: _Leadership | None, logs: Logs) 
 
 
 def _end_of(current: _Leadership, successor: _Leadership | None, is_direct: bool, logs: Logs) -> _End:
-    if current.stop is not None and _is_exact_end(current, current.stop, is_direct):
+    if current.stop is not None and _is_exact_end(current, current.stop, is_direct or _is_by_lock(logs)):
         return _End(current.stop.line, current.stop.line)
     latest = min(_lines_after_end(current, successor, logs), key=lambda line: line.time, default=None)
     return _End(_last_sign_of_life(current, latest), latest)

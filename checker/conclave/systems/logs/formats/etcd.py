@@ -145,10 +145,10 @@ class _EtcdParser(RaftParser):
 
     def set_role(self, role: str, term: int) -> None:
         if self.role == "LEADER" and role != "LEADER":
-            # Any other change of role follows lines that are missing, such as those of a restart.
-            is_step_down = role == "FOLLOWER" and (self.will_follow or term > self.term)
-            is_explained = is_step_down or self.step_down_reason == Ending.RESTARTED
-            self.add_fact(FactKind.ENDS, self.term, self.step_down_reason if is_explained else "", not is_explained)
+            # A leader logs why it steps down. Otherwise lines are missing, such as those of a restart.
+            is_explained = self.will_follow or self.step_down_reason == Ending.RESTARTED
+            why = self.step_down_reason if is_explained else ""
+            self.add_fact(FactKind.ENDS, self.term, why, is_late=not is_explained)
         self.role = role
         self.term = term
         self.was_refused = False

@@ -170,7 +170,8 @@ class _HashicorpParser(RaftParser):
         else:
             self.observe()
 
-        self.end_lead(self.step_down_reason or "stepped down")
+        why = self.step_down_reason or ("stepped down" if fields["leader"] else "")
+        self.end_lead(why, is_late=not why)  # a member that starts writes the same line, without a leader
         self.role = "FOLLOWER"
         self.leader = None
         self.step_down_reason = ""

@@ -48,7 +48,7 @@ HARMLESS = (
     r"Demoting self \(demote-cluster\)", r"no action\. I am \([^)]+\)\s*$",
     "updated leader lock during", "demoting to a standby cluster", "starting as a standby leader because",
     "Could not take out TTL lock", "(?:failed to configure a secondary|follow) after offline demotion",
-    "promote in progress", "PostgreSQL promote cancelled", "pre_promote script `", "cleared rewind state after",
+    "PostgreSQL promote cancelled", "pre_promote script `", "cleared rewind state after",
     "failover key after acquiring leader lock", r"Unexpected exception raised from \w+leader",
     "I am the leader but not owner of the lease", "Recreating the leader (?:key|ZNode) due to",
     "I am leader but not owner of the session", "demoting from the main thread", "offline demotion in progress",
@@ -79,7 +79,7 @@ PATTERNS = {
     "demoting": rf"(?P<renews>updated leader lock during )(?:{DEMOTING})|(?:{DEMOTING}).* in progress\s*$"
     r"|Demoting self \((?:graceful|immediate)\)|(?:failover|switchover): demoting myself",
     "promoting": r"(?P<is_pending>updated leader lock during promote|Postponing promotion because"
-    rf"|waiting to become {PRIMARY} after promote)",
+    rf"|waiting to become {PRIMARY} after promote|(?P<lacks_lock>promote in progress))",
     "start": r"Using default value thread_stack_size|Patroni global thread_pool_size",
     "take": rf"(?:{PROMOTED} by acquiring session lock|(?P<is_new>initialized a new cluster)"
     rf"|acquired session lock as a leader){IN_RECOVERY}{END}",
@@ -97,7 +97,8 @@ PATTERNS = {
     r"|(?P<is_stopped>removed leader (?:lock because|key after))",
     "stopped": rf"(?P<is_down>Postgresql is not running|starting {PRIMARY} after failure|doing crash recovery in a"
     r"|(?:Primary|Master) crashed\. Failing over)|starting (?:after demotion|as a secondary|as readonly because)"
-    r"|Demoting self because (?:crash recovery|\w+ startup) is taking too long",
+    r"|Demoting self because (?:crash recovery|\w+ startup) is taking too long"
+    r"|PostgreSQL is still starting up|restarting after failure|failed to start postgres",
     "unreachable": r"(?<!because )DCS is not accessible",
     "not_renewed": r"not promoting because failed to update leader lock",
     "lose": r"after trying and failing to obtain lock",
@@ -110,7 +111,8 @@ PATTERNS = {
 KEYWORDS = (
     "no action", "thread_", "initialized a new", "eader", "rimary", "aster", "romot", "emot", "ock", "DCS is not",
     "health", "Got response from", "Request failed to", "Wal position of", "standby status",
-    "Postgresql is not", "crash recovery in a", "as a secondary",
+    "Postgresql is not", "crash recovery in a", "as a secondary", "is still starting up", "after failure",
+    "failed to start postgres",
 )  # fmt: skip
 
 _OWN_WORDS = re.compile(rf"promoted self|no action\b|Demoting|Leader key|Lock owner|to run as {PRIMARY}")

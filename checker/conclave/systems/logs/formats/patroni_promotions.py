@@ -22,7 +22,7 @@ _NOT_PROMOTED = (
 
 
 class Promotion(Period):
-    """A period in which a member has the lock, and is not yet primary."""
+    """A period in which a member has taken the lock, and is not yet primary."""
 
     @property
     def outcome(self) -> Role | None:
@@ -85,4 +85,5 @@ def _describe(promotion: Promotion) -> str:
     elif after is not None and promotion.has_failed:
         promotion = replace(promotion, entries=[*promotion.entries, after])
         ending = f"; it then {'gives up' if after.name == 'release' else 'cannot renew'} the lock, still as a standby"
-    return f"{promotion.node} has the lock, and is not yet primary, {promotion.text}{ending}"
+    state = "is promoting" if any(entry.fields.get("lacks_lock") for entry in promotion.entries) else "has the lock"
+    return f"{promotion.node} {state}, and is not yet primary, {promotion.text}{ending}"

@@ -11,7 +11,7 @@ from conclave.systems.logs.format import LogEntry
 
 class Role(Enum):
     PROMOTES = "has asked PostgreSQL to promote"
-    PENDING = "has the lock, and its promotion has not ended"
+    PENDING = "says that its promotion has not ended"
     CANCELS = "gives up its promotion"
     PRIMARY = "is the primary, or the leader of a standby cluster"
     WILL_DEMOTE = "has begun a demotion, at whose end it releases the lock"
