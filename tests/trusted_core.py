@@ -148,8 +148,8 @@ TOOL_ENTRIES = (
 
 CORE_FOR_SYSTEMS = {
     "base": (
-        "annotations cache channel cores deadline errors exact lazy_imports locks masking numerals replace_file "
-        "scheduler shrinking stack syntax text tracing waiting work worker worker_pool"
+        "annotations cache channel commands cores deadline errors exact lazy_imports locks masking numerals "
+        "replace_file scheduler shrinking stack syntax text tracing waiting work worker worker_pool"
     ),
     "deciding": "budgets cutoffs",
     "deciding/asking": "fault_kinds unknown",
