@@ -18,7 +18,7 @@ from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.results.verdict import Outcome, Verdict
 from conclave.semantics.traces.replay import replay
 from conclave.semantics.traces.timeline import Timeline, TimelineEntry
-from tests.command.reports.examples import Hasty, random_run
+from tests.command.reports.examples import Hasty, random_run, run_of
 
 
 class Impatient(Election):
@@ -129,17 +129,6 @@ class Rotation(Election):
 
     def is_leader(self, i):
         return self.epoch % self.n == i
-
-
-def run_of(model, beginnings, loop_start=None):
-    """Take for each text the first enabled step whose name begins with it."""
-    interpreter = Interpreter(model)
-    state = initial = next(model.initial_states())
-    steps = []
-    for beginning in beginnings:
-        steps.append(next(step for step in interpreter.enabled_steps(state) if str(step).startswith(beginning)))
-        state = interpreter.perform(state, steps[-1]).state
-    return replay(model, initial, steps, loop_start)
 
 
 def views_of(trace):

@@ -14,15 +14,14 @@ pytestmark = pytest.mark.usefixtures("trials")
 
 @settings(max_examples=cases(12), derandomize=True)
 @given(st.sampled_from([10, 30]), st.sampled_from([0, 10]), st.sampled_from([0, 20]), st.booleans())
-def test_why_tells_a_slow_link_from_a_short_timeout_and_a_missing_restart(period, latency, margin, restarts):
+def test_why_tells_a_slow_link_from_a_short_timeout(period, latency, margin, restarts):
     silence = period + latency + margin
     why = explore(standby(period, silence, restarts), latency=latency).violated["uniqueness"].why
     assert ("Without a stall (slow_links=0), uniqueness holds" in why) == (restarts and margin > 0)
     advice = " ".join(explore(standby(period, silence, restarts), latency=latency, slow_links=0).notes)
     assert (f"take_over(i=1) expires after {silence} (take_over)," in advice) == (restarts and margin == 0)
     assert (f"With after={silence + 1} for take_over, uniqueness holds" in advice) == (restarts and margin == 0)
-    assert ("leads, and the model calls no restart_timer" in why) == (not restarts)
-    assert "has not restarted it" not in why
+    assert "restart" not in why
     assert "prompt" not in why and "no order" not in why
 
 
@@ -42,9 +41,9 @@ def test_the_range_that_is_proposed_for_ties_ends_them(duration, latency):
     assert rivals(re.search(r"after=(\(.*?\))", note)[1] + ", random=True").holds
 
 
-def test_a_timeout_that_time_overtakes_is_named():
+def test_a_timeout_without_a_duration_is_not_blamed_without_a_trial():
     source = standby(0, 20, bound="when(self.net.count(0, 1) == 0)", decorator="@timeout(i=Election.Node)")
-    assert "no order" in explore(source, slow_links=0).verdict("uniqueness").why
+    assert "no order" not in explore(source, slow_links=0).violated["uniqueness"].why
 
 
 @pytest.mark.soundness

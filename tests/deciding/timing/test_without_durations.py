@@ -94,9 +94,9 @@ class Watchdog(Election):
 
 @settings(max_examples=cases(12), derandomize=True)
 @given(st.integers(1, 3), st.booleans(), st.sampled_from([0, 1, "auto", "any"]))
-def test_a_violation_by_unordered_timeouts_says_so(patience, random, budget):
+def test_a_violation_by_unordered_timeouts_is_found_and_not_guessed_at(patience, random, budget):
     run = explore(WATCHDOG.format(patience=patience, random=random), early_timeouts=budget, properties="uniqueness")
-    assert "watch expires while beat is still waiting; timeouts without after=" in run.verdict("uniqueness").why
+    assert "after=" not in run.violated["uniqueness"].why
 
 
 @pytest.mark.parametrize("pauses", [0, 1])
@@ -121,7 +121,7 @@ class Queue(Model):
 """
 
 
-def test_growth_by_unordered_timeouts_says_so():
+def test_growth_by_unordered_timeouts_is_found_and_not_guessed_at():
     reason = explore(QUEUE, early_timeouts=0).verdicts[0].reason
     assert "jobs grows" in reason and "give each @timeout its after=" in reason
 

@@ -93,7 +93,6 @@ def test_blocking_steps_are_relevant() -> None:
         ("lease-counted-from-answer", "Node 0 is paused from step 2 to 6."),
         large("raft-vote-counted-twice", "VOTE_RESP (term=1) from node 0 to node 1 is duplicated in step "),
         large("raft-pre-vote-in-old-term", "VOTE (term=1) from node 1 to node 2 is lost in step 5"),
-        ("lock-not-compared", "holder becomes 1 in step 3, between look(i=0) in step 1 and "),
         ("raft-votes-despite-leader", "Nodes 0 and 2 never reach each other."),
     ],
 )

@@ -6,7 +6,6 @@ import pytest
 
 from conclave import Election, Map, Param, check, rule, when
 from conclave.command.reports.why_text import sentences_of
-from conclave.explaining.shrinking.simplification import sliced
 from conclave.semantics.results.statements import Fact, FactForm, ReplayForm, Statement, in_words
 from conclave.semantics.results.trial_results import TrialResult
 from conclave.semantics.results.verdict import Outcome
@@ -71,18 +70,7 @@ def test_a_trial_without_a_verdict_has_no_result(violation):
     assert TrialResult.of_replay(ReplayForm.WITHOUT_ONE, lambda: None) == []
 
 
-def test_a_missing_majority_is_told_without_advice_to_claim_less(violation):
-    assert "no majority is up (1 of 2 nodes)" in sentences_of(violation)
-    assert "can_elect" not in sentences_of(violation)
+def test_a_crash_is_told_without_advice_to_claim_less(violation):
+    assert "is down since step 1" in sentences_of(violation)
+    assert "can_elect" not in sentences_of(violation) and "majority" not in sentences_of(violation)
     assert termination(Declared).outcome is Outcome.HOLDS
-
-
-def test_a_majority_that_is_up_is_not_missed():
-    verdict = termination(Quorum, n=3, needed=3)
-    assert verdict.outcome is Outcome.VIOLATED and "majority" not in verdict.why
-
-
-def test_a_run_without_an_explanation_still_tells_of_the_majority():
-    run = check(Quorum, crashes=1, properties="termination", engine="explorer")
-    bare = run.verdict("termination").with_statements([])
-    assert "no majority is up" in sentences_of(sliced(run, bare))

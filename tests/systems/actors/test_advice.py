@@ -158,11 +158,10 @@ VOTING = """\
 
 
 @pytest.mark.middle
-def test_a_missing_majority_is_told_without_advice_to_claim_less(tmp_path):
+def test_a_crash_is_told_without_advice_to_claim_less(tmp_path):
     def termination(body):
         return check(actor_file(tmp_path, body), n=2, crashes=1, properties="termination").verdict("termination")
 
     sentences = sentences_of(termination(VOTING))
-    assert "no majority is up (1 of 2 nodes)" in sentences
-    assert "needs_majority" not in sentences
+    assert "is down" in sentences and "majority" not in sentences
     assert termination(f"    needs_majority = True\n{VOTING}").outcome.value == "holds"

@@ -10,13 +10,13 @@ from conclave.engines.liveness.resolve import resolve_atoms
 from conclave.explaining.advice.suggestion import Suggestion
 from conclave.explaining.advice.views import loop_without_draws
 from conclave.explaining.shrinking.changes import Change
+from conclave.explaining.timing.lost_contests import is_heartbeat
 from conclave.explaining.timing.timer_causes import TimedRun
-from conclave.explaining.timing.unordered import is_heartbeat, is_users
 from conclave.explaining.why.counterfactual import Counterfactual
 from conclave.language.classes.bound_rules import Expiry
 from conclave.language.classes.marks import mark_value
 from conclave.language.formulas.formula import Formula
-from conclave.language.model import Model
+from conclave.language.model import Model, Rule
 from conclave.language.properties import Property
 from conclave.language.rules import Fairness, Pace, RuleKind
 from conclave.language.timeouts.timing import timing_of
@@ -62,9 +62,13 @@ def declare_timeout(result: Run, verdict: Verdict, trace: Trace) -> Iterator[Sug
     """Find a rule that keeps sending. Beside other timeouts, a trial would need durations that only the author has."""
     model = trace.model
     senders = (step.rule for step in loop_without_draws(trace) if step.sent and step.rule.kind is RuleKind.RULE)
-    names = [*{rule.name for rule in senders if is_users(rule) and rule.timing is Pace.LATE}]
+    names = [*{rule.name for rule in senders if _is_users(rule) and rule.timing is Pace.LATE}]
     if len(names) != 1 or declared_timeouts(model) or has_clock(model):
         return
 
     change = redecorated(model, {names[0]: {"is_timeout": True, "is_random": True, "fairness": Fairness.STRONG}})
     yield Suggestion(change, f"@timeout(random=True) in place of @rule for {names[0]}")
+
+
+def _is_users(rule: Rule) -> bool:
+    return rule.function is not None and not rule.function.__module__.startswith("conclave.")

@@ -111,17 +111,14 @@ def _simplify_traces(result: Run, explain: Collection[str] | None, deadline: Dea
 def sliced(result: Run, verdict: Verdict) -> Verdict:
     """Return a verdict of ``result`` with its deciding lines, or else with a finding on what has failed.
 
-    It also gets the facts that are always told. Its trace stays as it is.
+    Its trace stays as it is.
     """
     if verdict.trace is None:
         return verdict
     model = result.in_other_instances.get(verdict.property, result.model)
     alone = replace(result, model=model, verdicts=(verdict,))
     with extra(f"the facts on {verdict.property}"):
-        from conclave.explaining.shrinking.run_facts import with_run_facts
-
-        verdict = _Presentation(alone, {}, None, None).sliced(verdict, Effort(model, verdict.property))
-        return with_run_facts(verdict, verdict.statements)
+        return _Presentation(alone, {}, None, None).sliced(verdict, Effort(model, verdict.property))
     return verdict
 
 
@@ -249,11 +246,10 @@ class _Presentation:
         from conclave.explaining.why.why_violated import explain_violation
 
         target = trials.prop
-        diagnosis = self._diagnoses.get(verdict.property, Diagnosis())
         timers: list[Statement] = []
         with effort.on("the timing", expected=(ModelFault, ReplayError)):
             if verdict.outcome is Outcome.VIOLATED:
-                timers = timer_statements(trials, verdict, needs_late_steps=bool(diagnosis.timing))
+                timers = timer_statements(verdict.trace, verdict)
 
         with effort.on("the sentences", expected=(ModelFault, ReplayError)):
             if trials.is_invariant and isinstance(target, Property) and verdict.trace.fault is None:
@@ -276,16 +272,15 @@ class _Presentation:
         return verdict
 
     def _completed(self, verdict: Verdict) -> Verdict:
-        """Add the results of the searches, and the facts that are always told."""
+        """Add the results of the searches."""
         trace = verdict.trace
         if trace is None or verdict.outcome not in (Outcome.VIOLATED, Outcome.MODEL_ERROR):
             return verdict
-        from conclave.explaining.shrinking.run_facts import with_run_facts
 
         statements = list(verdict.statements or _rows_in_words(verdict, trace))
         if diagnosis := self._diagnoses.get(verdict.property):
             statements = diagnosis.complete(trace, statements)
-        return with_run_facts(verdict, statements)
+        return verdict.with_statements(statements)
 
 
 def _with_role_of_chance(verdict: Verdict) -> Verdict:

@@ -27,13 +27,12 @@ from conclave.explaining.timing.sums import (
     set_back,
     total,
 )
-from conclave.explaining.timing.unordered import is_heartbeat
 from conclave.explaining.why.blame import FaultEvents
 from conclave.explaining.why.causality import CausalGraph, differences
 from conclave.explaining.why.counterfactual import Counterfactual
 from conclave.language.data.types import Plain
 from conclave.language.faults.skew import OFFSET_VARIABLES
-from conclave.language.model import State
+from conclave.language.model import Model, State
 from conclave.language.properties import Property, Scope
 from conclave.language.rules import Pace
 from conclave.language.timeouts.expansion import RESUMPTIONS
@@ -43,7 +42,7 @@ from conclave.language.timers import has_instants
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.requests.property_selection import select_properties
 from conclave.semantics.traces.trace import Trace, TraceStep
-from conclave.semantics.traces.trace_text import node_name
+from conclave.semantics.traces.trace_text import budget_names, node_name
 
 _MAX_EXPIRIES = 4
 """So many are tried, since each needs a run of its own."""
@@ -104,6 +103,11 @@ def _critical_expiries(trials: Counterfactual) -> list[TraceStep]:
     numbers = {len(trace), *CausalGraph(trace).critical_writes(trials.is_bad)}
     steps = (trace[number - 1] for number in sorted(numbers, reverse=True))
     return [step for step in steps if timing_of(trace.model).has_timer(step.rule) and _may_compete(trace, step)]
+
+
+def is_heartbeat(model: Model, step: TraceStep) -> bool:
+    """Return whether a step only sends. The timer of such a timeout runs on, so it is periodic."""
+    return bool(step.sent) and {change.variable for change in step.changes} <= budget_names(model)
 
 
 def _may_compete(trace: Trace, expiry: TraceStep) -> bool:

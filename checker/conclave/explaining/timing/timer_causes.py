@@ -1,6 +1,6 @@
 """Says what the timers of a model with durations contribute to a counterexample.
 
-A timer may lack a restart, several may expire in lockstep, or a loop may need unlucky durations.
+That is the sum of an outage, and whether a loop needs unlucky durations.
 """
 
 from collections.abc import Iterator
@@ -12,20 +12,14 @@ from random import Random
 from conclave.base.errors import ModelFault
 from conclave.explaining.time_axis import TimeAxis
 from conclave.explaining.timing.outage_sums import outage_facts
-from conclave.explaining.timing.sums import set_back
-from conclave.explaining.timing.unordered import find_overtaking
-from conclave.explaining.why.counterfactual import Counterfactual
-from conclave.explaining.why.slicing.possible_effects import EffectKind, possible_effects
 from conclave.language.classes.bound_rules import Expiry
 from conclave.language.data.types import Plain
 from conclave.language.election import Election
 from conclave.language.model import State
 from conclave.language.rules import Pace
-from conclave.language.steps import Step
 from conclave.language.timeouts.clock import RuleTimer
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import has_waits, wait
-from conclave.semantics.interpreter.instrumented import user_functions
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.results.election_properties import MAY_BE_ALMOST_SURE
 from conclave.semantics.results.outage import TIME_LIMIT
@@ -35,26 +29,21 @@ from conclave.semantics.results.verdict import Verdict
 from conclave.semantics.traces.random_loops import drawn_timers, random_durations_in_loop, random_rules_in_loop
 from conclave.semantics.traces.replay import ReplayError
 from conclave.semantics.traces.trace import Trace, TraceStep
-from conclave.semantics.traces.trace_text import join_with_and, node_name
+from conclave.semantics.traces.trace_text import join_with_and
 
 _LUCKY_STEPS = 120
 _SHARE_OF_SHORT_DRAWS = 0.25
 
 
-def timer_statements(trials: Counterfactual, verdict: Verdict, needs_late_steps: bool) -> list[Statement]:
+def timer_statements(trace: Trace, verdict: Verdict) -> list[Statement]:
     """Return what is to be said of the timers in the counterexample of a verdict."""
-    trace = trials.trace
     with suppress(ModelFault, ReplayError):  # a view that fails, or a test out of time, only costs the sentence
-        if overtaking := find_overtaking(trace):
-            return [Fact.of(trace, FactForm.UNORDERED, first=overtaking[0], second=overtaking[1])]
         if not timing_of(trace.model).has_durations:
             return []
         if verdict.property == TIME_LIMIT:
             return [*outage_facts(trace)]
-        run = TimedRun(trace)
-        facts = [] if needs_late_steps else run.tie_facts(trials) or run.desertion_facts(trials)
-        may_be_bad_luck = verdict.property in MAY_BE_ALMOST_SURE and not verdict.is_almost_sure
-        return [*facts, *(run.try_other_durations() if may_be_bad_luck else ())]
+        if verdict.property in MAY_BE_ALMOST_SURE and not verdict.is_almost_sure:
+            return [*TimedRun(trace).try_other_durations()]
     return []
 
 
@@ -91,36 +80,9 @@ class TimedRun:
         self._drawn = drawn_timers(trace.model)
 
         self._loop = () if trace.loop_start is None else trace.steps[trace.loop_start :]
-        # In a finite run, the last expiry is the closest to the violation.
-        steps = (step for step in self._loop or trace.steps[::-1] if step.rule.expiry not in (None, Expiry.EARLY))
+        steps = (step for step in self._loop if step.rule.expiry not in (None, Expiry.EARLY))
         timers = ((step, self._clock.timer_of(step.rule, step.step.arguments)) for step in steps)
         self._expiries = [(step, timer) for step, timer in timers if timer is not None and timer.timeout.has_deadline]
-
-    def tie_facts(self, trials: Counterfactual) -> list[Fact]:
-        together = "at most one latency apart" if self._clock.latency else "in the same instant"
-        for first, second in self._ties():
-            if not trials.is_stuck_at_earliest:  # there, each expiry is heard of before the next
-                return [Fact.of(self._trace, FactForm.TIE, first=first.step, second=second.step, together=together)]
-        return []
-
-    def desertion_facts(self, trials: Counterfactual) -> list[Fact]:
-        """Name an expiry without which the violation does not occur, and that a live leader has not prevented."""
-        for step, timer, followed in self._harmful_desertions(trials):
-            name = Step(timer.timeout.rule.name, timer.arguments)
-            waited = self._moment(step.before).waited(timer) * self._clock.resolution
-            leader = node_name(self._model, followed, step.before)
-            if form := self._form_of_desertion(timer):
-                return [Fact.of(self._trace, form, number=step.number, timeout=name, time=waited, node=leader)]
-        return []
-
-    def _form_of_desertion(self, timer: RuleTimer) -> FactForm | None:
-        """A model that restarts only other timers does not mean to restart this one."""
-        restarted = {line.name for line in possible_effects(self._model) if line.kind is EffectKind.RESTART}
-        if timer.timeout.rule.method in restarted:
-            return FactForm.NOT_RESTARTED
-        functions = user_functions(type(self._model), None)
-        is_called = any("restart_timer" in function.__code__.co_names for function in functions)
-        return None if restarted or is_called else FactForm.NO_RESTARTS
 
     def try_other_durations(self) -> list[TrialResult]:
         """Find candidates that block each other without a tie, although they can still elect a leader."""
@@ -135,22 +97,6 @@ class TimedRun:
         return list(
             self._interpreter.evaluate(lambda m: [i for i in m.Node if m.is_alive(i) and m.is_leader(i)], state)
         )
-
-    def _harmful_desertions(self, trials: Counterfactual) -> Iterator[tuple[TraceStep, RuleTimer, Plain]]:
-        """Yield the expiries by which a node gives up a live leader, with that leader, if a restart would help."""
-        if getattr(type(self._model), "leader_of", None) is Election.leader_of:
-            return
-        for step, timer in self._expiries:
-            leaders = [leader for leader in self._leaders(step.before) if leader != step.actor]
-            if not leaders or timer.node is None or step.state is None:
-                continue
-            before, after = (self._followed(state, step.actor) for state in (step.before, step.state))
-            restarted = set_back(self._interpreter, step.before, timer)
-            if before in leaders and after != before and trials.is_prevented_from(restarted, step.number):
-                yield step, timer, before
-
-    def _followed(self, state: State, node: Plain) -> Plain:
-        return self._interpreter.evaluate(lambda m: m.leader_of(node), state)
 
     def _ties(self) -> Iterator[tuple[TraceStep, TraceStep]]:
         """Yield the expiries of two processes in a loop without a leader, of which neither need know of the other."""

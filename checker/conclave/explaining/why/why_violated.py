@@ -58,7 +58,7 @@ def explain_violation(counterfactual: Counterfactual) -> tuple[list[Statement], 
     return explainer.explain_events(critical) if has_events else explainer.explain_run(), trace
 
 
-def event_fact(trace: Trace, event: str, repeats_rows: bool = False) -> Fact:
+def _event_fact(trace: Trace, event: str, repeats_rows: bool = False) -> Fact:
     return Fact.of(trace, FactForm.EVENT, repeats_rows, event=event)
 
 
@@ -86,13 +86,13 @@ class _Explainer:
         causes: list[Hypothesis] = []
         for step in events[-_MAX_EVENTS:]:
             is_in_rows = not step.is_fault_of_environment or bool(self._new_leaders(step))
-            facts.append(event_fact(self.trace, self._describe_event(step, critical[step.number]), is_in_rows))
-            facts += self._stale_read(step) or self._first_leader(step)
+            facts.append(_event_fact(self.trace, self._describe_event(step, critical[step.number]), is_in_rows))
+            facts += self._first_leader(step)
             causes += self._causes_of(step, critical[step.number])
 
         reported = self._blamed | {step.number for step in events if step.is_fault_of_environment}
         causes += self.blame.remaining_faults(reported) if reported else self.blame.explanations()
-        return [*facts, *(self._replayed(causes) if reported or causes else self._all_faults())]
+        return [*facts, *self._replayed(causes)]
 
     def _replayed(self, causes: list[Hypothesis]) -> list[Statement]:
         """State some events, and that replays without them avoid the violation."""
@@ -108,7 +108,7 @@ class _Explainer:
         tests = [test for cause in shown for test in cause.tests]
         form = ReplayForm.WITHOUT_EACH if shown[1:] else ReplayForm.WITHOUT_ONE
         result = TrialResult.of_replay(form, lambda: self.counterfactual.is_prevented_by(*tests))
-        return [*(event_fact(self.trace, text) for text in texts), *result]
+        return [*(_event_fact(self.trace, text) for text in texts), *result]
 
     def _early_timeout_of(self, cause: Hypothesis) -> int:
         """Return the number of the step if a cause is one early timeout, and else 0."""
@@ -126,7 +126,7 @@ class _Explainer:
             if is_zeno(trace, loop):
                 return [Fact.of(trace, FactForm.NO_TIME)]
             if (luck := describe_random_choices(trace, loop)) and counterfactual.can_be_lucky():
-                return [event_fact(trace, luck)]
+                return [_event_fact(trace, luck)]
             if any(map(Advisor.of(trace.model).picks_random_number, loop)):
                 return [Fact.of(trace, FactForm.SAME_NUMBERS)]
             if counterfactual.goal.tests and self.faults.wording.names_rules:
@@ -137,19 +137,14 @@ class _Explainer:
         """Say what the loop of a run depends on or what it does last, and which faults it needs."""
         is_safety = self.counterfactual.is_safety
         loop = [] if is_safety else self._explain_loop()
-        faults = self._replayed(self.blame.explanations()) or self._all_faults()
+        faults = self._replayed(self.blame.explanations())
         if not is_safety or self.trace.fault is not None or not self.faults.wording.names_rules:
             return [*loop, *faults]
 
         steps = [step for step in self.trace[::-1] if not step.is_fault_of_environment]
         events = (self._describe_event(step, cells) for step in steps if (cells := self._variables_changed(step)))
         last = next(events, "")
-        return [event_fact(self.trace, last, repeats_rows=True), *faults] if last else faults
-
-    def _all_faults(self) -> list[Statement]:
-        """State the faults of which no replay has shown that they matter."""
-        texts = list(dict.fromkeys(filter(None, map(self.blame.describe_fault, self.blame.fault_steps()))))
-        return [Fact.of(self.trace, FactForm.EVENTS, events="; ".join(texts[:_MAX_REASONS]))] if texts else []
+        return [_event_fact(self.trace, last, repeats_rows=True), *faults] if last else faults
 
     # Events
 
@@ -199,21 +194,6 @@ class _Explainer:
                 if is_own and (step.is_fault_of_environment or step.rule.expiry):
                     return f" (sent in step {sent}, before {step.step})"
         return ""
-
-    def _stale_read(self, event: TraceStep) -> list[Fact]:
-        """Describe the node's previous step, if the event needs it and another node has changed what it read."""
-        sources = {dep.source for dep in self.causes.dependencies if dep.dependent == event.number}
-        own = [step for step in self.trace[: event.number - 1] if step.actor == event.actor]
-        for read in (step for step in own[-1:] if step.number in sources and not step.is_fault_of_environment):
-            others = (s for s in self.trace[read.number : event.number] if s.actor not in (None, event.actor))
-            for write in (step for step in others if not step.is_fault_of_environment):
-                for cell in self._variables_changed(write):
-                    if self.causes.behaves_differently(read, {cell: value_at(write.state, cell)}):
-                        change = f"{self._describe_value(write, cell, 'becomes')} in step {write.number}"
-                        first, second = (f"{step.step} in step {step.number}" for step in (read, event))
-                        form = FactForm.WRITE_BETWEEN
-                        return [Fact.of(self.trace, form, change=change, first=first, second=second)]
-        return []
 
     def _variables_changed(self, step: TraceStep) -> list[StatePath]:
         return [cell for cell, _ in self.causes.writes[step.number] if cell[0] not in self.causes.links]

@@ -15,24 +15,17 @@ from conclave.semantics.traces.trace import Trace
 class FactForm(Enum):
     EVENT = "{event}"
     """A step or a fault, as ``FaultEvents`` or a timeline describes it."""
-    EVENTS = "in this run, {events}"
     NO_FAULT = "no fault is needed"
     ALWAYS_LED = "{node} has led from the start"
-    WRITE_BETWEEN = "{change}, between {first} and {second}"
     NO_TIME = "no time passes in the loop, although a timer runs"
     SAME_NUMBERS = "the loop draws the same random numbers forever"
     SOME_DURATIONS = (
         "the loop repeats certain random durations of {timeouts}; "
         "Conclave cannot tell whether it needs bad luck, or the violation lasts with probability 1"
     )
-    TIE = "in every round, {first} and {second} expire {together}"
-    NOT_RESTARTED = "in step {number}, {timeout} expires after {time}: {node} leads, but has not restarted it"
-    NO_RESTARTS = "in step {number}, {timeout} expires after {time}: {node} leads, and the model calls no restart_timer"
-    UNORDERED = "{first} expires while {second} is still waiting; timeouts without after= have no order"
     OUTAGE = "counted from {beginning}, this run can stay without a leader for {time}"
     ENDLESS_WAIT = "at the end, {wait}"
     LEADERLESS = "by {end}, no node{counted} has led for more than {limit}, and no fault has happened in that time"
-    NO_MAJORITY = "at the end, no majority is {condition}"
 
 
 class ReplayForm(Enum):
