@@ -3,7 +3,8 @@
 Engines report through two callbacks of a ``Request``, one for progress and one for verdicts. ``progress_display``
 chooses what receives them: on a terminal, a status line that is overwritten, with counterexamples above it; otherwise a
 line every ten seconds; with ``--json``, nothing. Progress goes to standard error. The display remembers which
-counterexamples it has printed, so that the final report does not repeat them.
+counterexamples it has printed, so that the final report does not repeat them. It prints none before the compiler has
+accepted the model (``acceptance.py``).
 """
 
 import os
@@ -150,9 +151,10 @@ class _TerminalDisplay(ProgressDisplay):
     """Keeps one status line up to date, and prints counterexamples above it."""
 
     def __init__(
-        self, everything: bool, diagram: bool, choice: VariableChoice = ALL_VARIABLES, verbose: bool = False
+        self, everything: bool, diagram: bool, choice: VariableChoice, verbose: bool, is_accepted: Callable[[], bool]
     ) -> None:
         super().__init__()
+        self._is_accepted = is_accepted
         self._started = time.perf_counter()
         self._verbose = verbose
         self._everything = everything
@@ -172,7 +174,7 @@ class _TerminalDisplay(ProgressDisplay):
         is_long_check = time.perf_counter() - self._started >= _QUIET_CHECK_SECONDS
         if progress.seconds < _QUIET_SECONDS and not is_long_check:
             return
-        if self._pending and sys.stdout.isatty() and not self._has_slow_values:
+        if self._pending and sys.stdout.isatty() and not self._has_slow_values and self._is_accepted():
             self._print_violations()
         self._line.show(progress_line(progress))
 
@@ -232,12 +234,16 @@ def progress_display(
     choice: VariableChoice = ALL_VARIABLES,
     verbose: bool = False,
     is_prompt: bool = False,
+    is_accepted: Callable[[], bool] = lambda: True,
 ) -> Iterator[ProgressDisplay]:
-    """Provide the display that suits the output. For ``everything``, ``diagram`` and ``verbose``, see ``show_run``."""
+    """Provide the display that suits the output. For ``everything``, ``diagram`` and ``verbose``, see ``show_run``.
+
+    Counterexamples wait until ``is_accepted`` returns True.
+    """
     if quiet:
         display = ProgressDisplay()
     elif _can_overwrite():
-        display = _TerminalDisplay(everything, diagram, choice, verbose)
+        display = _TerminalDisplay(everything, diagram, choice, verbose, is_accepted)
     else:
         display = _LogDisplay(is_prompt)
 

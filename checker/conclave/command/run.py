@@ -211,6 +211,7 @@ def _check_and_print(
     args: argparse.Namespace, limits: ExpressionLimits, on_result: Callable[[Run], None], times: Callable[[], _Times]
 ) -> int:
     """Load the model, check it, complete the result, and write it out. Return the exit status."""
+    from conclave.command.acceptance import Acceptance
     from conclave.command.progress import load_kernels, progress_display
     from conclave.deciding.asking.runner import Runner
     from conclave.language.parameter_text import instantiate, parse_parameters
@@ -256,13 +257,19 @@ def _check_and_print(
     with deadline.paused(), activity("loading"):
         load_kernels(quiet=args.json)
 
+    properties = tuple(args.property) or violated_by_mistake(model)
     with progress_display(
-        quiet=args.json, everything=args.all, diagram=args.diagram, choice=choice, verbose=args.verbose
+        quiet=args.json,
+        everything=args.all,
+        diagram=args.diagram,
+        choice=choice,
+        verbose=args.verbose,
+        is_accepted=Acceptance(bound, properties).is_certain,
     ) as display:
         request = Request(
             model=bound,
             name=args.model,
-            properties=tuple(args.property) or violated_by_mistake(model),
+            properties=properties,
             memory=memory,
             deadline=deadline,
             threads=args.threads,

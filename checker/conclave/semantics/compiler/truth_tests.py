@@ -5,14 +5,12 @@ Such a test is true whenever the list is not empty, and an invariant that is wri
 method that is not called and a missing ``return``. A collection that may really be tested for emptiness passes.
 """
 
-from collections.abc import Mapping
 from types import FunctionType
 from typing import Any
 
 from conclave.base.errors import ModelMistake
 from conclave.language.classes.marks import END_LEMMA, INITIAL, INVARIANT, LEMMA, REACHABLE, STEP_PROPERTY
 from conclave.language.data import types
-from conclave.language.data.domains import OptionalOf, Variable
 from conclave.language.data.ever_sent import SentSetType
 from conclave.language.diagnostics.warnings import ModelWarning, warn
 from conclave.semantics.compiler.comparison import contains
@@ -31,6 +29,7 @@ from conclave.semantics.compiler.symbolic_values import (
 )
 from conclave.semantics.compiler.typed_values import truth
 from conclave.semantics.frontend import core
+from conclave.semantics.frontend.zero_tests import describe_test_of_zero, is_test_of_node
 
 FORGOT_ALL = "did you forget all(...) or any(...)? To test for elements, write len(list({})) > 0"
 
@@ -101,27 +100,11 @@ def check_test_of_zero(evaluator: Evaluator, value: Any, node: core.Truth) -> No
     inner = value.type.element_type if has_type(value, types.OptionalType) else None
     if not isinstance(inner, types.IntType) or not inner.contains(0) or isinstance(node.value, core.Local):
         return
-    problem = f"{node.text} is false for 0 as well as for None"
-    remedy = f"write {node.text} is not None; if 0 is to count as false, write {node.text} not in (None, 0)"
-    model = type(evaluator.model)
-    declared = _declaration_of(node.value, model.declared_variables)
-    if isinstance(declared, OptionalOf) and declared.of is getattr(model, "Node", None):
+    problem, remedy = describe_test_of_zero(node)
+    if is_test_of_node(node, evaluator.model):  # in a function that the checks of the source do not take for a method
         raise node.refuse(problem, remedy)
     # Harmless: the test is checked as Python runs it, and for a count or a term, 0 often does mean "none yet".
     warn(evaluator.model, ModelWarning("truth", problem, remedy, node.position))
-
-
-def _declaration_of(expression: core.Node, variables: Mapping[str, Any]) -> Any:
-    """Return the declared type of a part of the state, such as ``self.peer[i].leader``; otherwise None."""
-    match expression:
-        case core.Attribute(base=core.Local(name="self"), name=name):
-            declared = variables.get(name)
-            return declared.of if isinstance(declared, Variable) else declared
-        case core.Attribute(base=owner, name=name):
-            return getattr(_declaration_of(owner, variables), "fields", {}).get(name)
-        case core.Index(base=whole):
-            return getattr(_declaration_of(whole, variables), "of", None)
-    return None
 
 
 def _diagnose(evaluator: Evaluator, obj: Any, node: core.Node) -> tuple[str, str] | None:
