@@ -14,7 +14,7 @@ if TYPE_CHECKING:
     from conclave.semantics.traces.timeline import Timeline
 
 MAX_LINES = 16
-"""A run is folded to this many lines, with its heading and its remarks."""
+"""A run is folded to this many lines, with its heading and its remarks, unless its decisive steps need more."""
 _MAX_TIMELINE_LINES = 24
 """A timeline has folded its repetitions already, and most other lines are needed to follow a program."""
 
@@ -32,7 +32,7 @@ def format_trace(verdict: Verdict, trace: Trace, everything: bool, diagram: bool
     from conclave.command.reports.short_list import ShortList
     from conclave.command.reports.text import trace_text
 
-    flow = message_flow(trace)
+    flow = message_flow(trace, verdict.property)
     width = terminal_width()
     is_whole = everything or bool(trace.choice.shown)
     has_text = _explains_itself(verdict.property, trace.model)

@@ -1,4 +1,4 @@
-"""However long a run is, it fits 16 lines, shows its faults and its end, and counts the other steps."""
+"""A long run shows its faults, its end and its decisive steps, and counts the other steps to fit 16 lines."""
 
 import re
 from collections import Counter
@@ -18,7 +18,7 @@ from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.results.verdict import Outcome, Verdict
 from conclave.semantics.traces.replay import replay
 from conclave.semantics.traces.timeline import Timeline, TimelineEntry
-from tests.command.reports.examples import Hasty, random_run, run_of
+from tests.command.reports.examples import Hasty, random_run
 
 
 class Impatient(Election):
@@ -131,6 +131,17 @@ class Rotation(Election):
         return self.epoch % self.n == i
 
 
+def run_of(model, beginnings, loop_start=None):
+    """Take for each text the first enabled step whose name begins with it."""
+    interpreter = Interpreter(model)
+    state = initial = next(model.initial_states())
+    steps = []
+    for beginning in beginnings:
+        steps.append(next(step for step in interpreter.enabled_steps(state) if str(step).startswith(beginning)))
+        state = interpreter.perform(state, steps[-1]).state
+    return replay(model, initial, steps, loop_start)
+
+
 def views_of(trace):
     flow = message_flow(trace)
     views = ShortList(flow, 120, 16).text, flow_text(flow, 120, 16)
@@ -156,6 +167,73 @@ def test_a_repeated_fault_folds_and_a_rare_one_stays(loop_start):
     listed, drawn = views_of(trace)
     assert_accounts_for_each_step(drawn, trace)
     assert "node 2: crash" in listed and "× crash" in listed and "× restart" in listed
+
+
+class Regroup(Election):
+    """Node 1 takes over once it has dropped node 0, unless it is on hold. Meanwhile, the nodes exchange news."""
+
+    leads = Map(Election.Node, bool, initial=lambda m: [i == 0 for i in m.Node])
+    misses = Var(Range(9))
+    has_dropped = Var(bool)
+    is_on_hold = Var(bool)
+    news = Var(Range(99))
+    net = Network(Election.Node, carries=None)
+
+    @rule(i=Election.Node)
+    def tell(self, i):
+        self.net.send(i, 1 - i, None)
+
+    @receive(net)
+    def on_news(self, i, sender, message):
+        self.news += 1
+
+    @rule(i=Election.Node)
+    def miss(self, i):
+        self.misses += 1
+
+    @rule(i=Election.Node)
+    def drop(self, i):
+        when(self.misses >= 6)
+        self.has_dropped = True
+
+    @rule(i=Election.Node)
+    def hold(self, i):
+        self.is_on_hold = not self.is_on_hold
+
+    @rule(i=Election.Node)
+    def regroup(self, i):
+        when(self.has_dropped and not self.is_on_hold)
+        self.leads[i] = True
+
+    def is_leader(self, i):
+        return self.leads[i]
+
+
+def shown_rules(trace, name):
+    text = format_trace(Verdict(name, Outcome.VIOLATED, "", "explorer", trace=trace), trace, False, False)
+    assert_accounts_for_each_step(text, trace)
+    return [trace[int(number) - 1].rule.name for number in re.findall(r"(?m)^[╭│╰]? *(\d+)  ", text)]
+
+
+def amid_news(*names):
+    return [step for name in names for step in (*["tell(i=0)", "on_news"] * 3, f"{name}(i=1)")]
+
+
+def test_no_fold_hides_a_change_on_which_a_violation_depends():
+    causes = [*["miss"] * 6, "drop", "hold", "hold", "regroup"]
+    shown = shown_rules(run_of(Regroup(n=2), amid_news(*causes)), "uniqueness")
+    assert shown == causes
+
+
+class GivesUp(Regroup):
+    leads = Map(Election.Node, bool)
+
+
+def test_no_fold_hides_the_change_that_keeps_a_leader_away():
+    causes = [*["miss"] * 6, "drop", "hold"]
+    steps = [*amid_news(*causes), *["tell(i=0)", "on_news"] * 9]
+    shown = shown_rules(run_of(GivesUp(n=2), steps), "termination")
+    assert "hold" in shown and "tell" not in shown
 
 
 def test_a_long_loop_is_folded_inside_its_bracket():

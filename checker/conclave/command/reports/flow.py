@@ -16,6 +16,7 @@ from functools import cached_property
 from itertools import combinations, groupby, permutations
 from math import inf
 
+from conclave.base.extras import extra
 from conclave.command.reports.run_words import lane_name
 from conclave.command.reports.value_columns import value_columns
 from conclave.explaining.time_axis import TimeAxis
@@ -28,6 +29,7 @@ from conclave.language.timeouts.expansion import slow_link
 from conclave.language.timeouts.suspend_parameters import suspends_of
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.interpreter.parties import is_party_of, is_same_party, node_type, parties
+from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.traces.absolute_counters import with_absolute_counters
 from conclave.semantics.traces.trace import Trace, TraceStep
 from conclave.semantics.traces.trace_text import node_name, short_node_name
@@ -59,6 +61,7 @@ class MessageFlow:
     lanes: the parties in order, or ``(None,)`` for a model without parties.
     leading: the intervals in which a live node is leader.
     down, paused: the intervals in which a party is crashed or paused.
+    refuted: the name of the property to which the run is a counterexample, if any.
     """
 
     trace: Trace
@@ -67,6 +70,19 @@ class MessageFlow:
     leading: tuple[LaneSpan, ...]
     down: tuple[LaneSpan, ...]
     paused: tuple[LaneSpan, ...]
+    refuted: str = ""
+
+    @cached_property
+    def decisive(self) -> frozenset[int]:
+        """The steps that change a variable on which the verdict depends. An actor has its state in one variable."""
+        from conclave.explaining.shrinking.deciding_lines import target_of
+        from conclave.explaining.why.decisive_steps import decisive_steps
+
+        model = self.trace.model
+        if self.refuted and not Traits.of(model).holds_objects:
+            with extra("the choice of the steps that no fold hides"):
+                return decisive_steps(self.trace, None if self.trace.fault else target_of(model, self.refuted))
+        return frozenset()
 
     @cached_property
     def axis(self) -> TimeAxis:
@@ -215,7 +231,7 @@ def step_subject(step: TraceStep) -> Plain | None:
     return step.actor
 
 
-def message_flow(trace: Trace) -> MessageFlow:
+def message_flow(trace: Trace, refuted: str = "") -> MessageFlow:
     """Build the flow of a trace. Counters are denormalized so that receives can be matched with sends by value."""
     trace = with_absolute_counters(trace)
     lanes = _lanes(trace)
@@ -231,7 +247,7 @@ def message_flow(trace: Trace) -> MessageFlow:
     leading = _spans([_leader_terms(trace, state, nodes) for state in trace.states])
     down = spans_where("is_up", False)
     paused = spans_where("is_paused", True)
-    return MessageFlow(trace, lanes, arrows_of(trace), leading=leading, down=down, paused=paused)
+    return MessageFlow(trace, lanes, arrows_of(trace), leading=leading, down=down, paused=paused, refuted=refuted)
 
 
 def _lanes(trace: Trace) -> tuple[Plain | None, ...]:

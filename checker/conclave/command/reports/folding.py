@@ -1,7 +1,8 @@
 """Chooses the steps that a long run shows, and describes the stretches between them, which take one line each.
 
-A run always shows its faults, its last step, and the first step of its loop. The lines that are left go to the changes
-of leader, the loop, and the steps before the end, from the last one backward.
+A run always shows its faults, its last step, the first step of its loop, and the steps that change a variable on which
+the verdict depends. The lines that are left go to the changes of leader, the loop, and the steps before the end, from
+the last one backward.
 """
 
 from collections import Counter, defaultdict
@@ -34,7 +35,7 @@ Fold = list[int]
 
 
 def fold_to_fit(flow: MessageFlow, margin: Margin, height: Callable[[int], int], room: int) -> list[int | Fold]:
-    """Return the steps to show and the folds between them, in at most ``room`` lines unless the faults need more.
+    """Return the steps to show and the folds between them, in at most ``room`` lines or as few as possible.
 
     height: the number of lines that a step takes, by its number.
     """
@@ -67,7 +68,7 @@ def _fit(
     loop_start = len(flow.trace) if flow.trace.loop_start is None else flow.trace.loop_start
     prefix = [number for number in rows if number <= loop_start]
     loop = rows[len(prefix) :]
-    shown = {*_faults(flow.trace), *loop[:1], *rows[-1:]}
+    shown = {*_faults(flow.trace), *flow.decisive.intersection(rows), *loop[:1], *rows[-1:]}
     if fits(shown | {*loop}):
         shown.update(loop)
     for wanted in _wishes(flow, margin, prefix, loop):
@@ -87,19 +88,20 @@ def _wishes(flow: MessageFlow, margin: Margin, prefix: Sequence[int], loop: Sequ
     yield sorted(_turning_points(flow), reverse=True)[:_MAX_ALIKE]
     if Traits.of(trace.model).holds_objects:
         yield sorted(_rare_steps(flow) & {*margin.rows}, reverse=True)
-    yield _without_routine(trace, margin, loop)
-    yield _without_routine(trace, margin, prefix[::-1])
+    yield _without_routine(trace, margin, loop, shows_one_round=True)
+    yield _without_routine(trace, margin, prefix[::-1], shows_one_round=False)
     yield loop
-    yield prefix[::-1]
 
 
-def _without_routine(trace: Trace, margin: Margin, numbers: Sequence[int]) -> Iterator[int]:
-    """Skip the irrelevant steps, and those that repeat another and change nothing but timers, as heartbeats do."""
+def _without_routine(trace: Trace, margin: Margin, numbers: Sequence[int], shows_one_round: bool) -> Iterator[int]:
+    """Skip the irrelevant steps, and those that recur and change nothing but timers, as heartbeats do."""
+    counts = Counter((trace[number - 1].step, trace[number - 1].sent) for number in numbers)
     seen: set[Hashable] = set()
     for number in numbers:
         step = trace[number - 1]
-        is_routine = (step.step, step.sent) in seen and all(one.variable in margin.timers for one in step.changes)
+        recurs = (step.step, step.sent) in seen or (not shows_one_round and counts[step.step, step.sent] > _MAX_ALIKE)
         seen.add((step.step, step.sent))
+        is_routine = recurs and all(one.variable in margin.timers for one in step.changes)
         if not is_routine and number not in trace.aside:
             yield number
 
