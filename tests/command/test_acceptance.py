@@ -4,7 +4,7 @@ import sys
 
 import pytest
 
-from conclave import Election, Map, Optional, Var, rule, when
+from conclave import Election, Map, Model, Optional, Range, Var, rule, when
 from conclave.command import acceptance, progress
 from conclave.command.acceptance import Acceptance
 from conclave.command.main import main
@@ -53,8 +53,29 @@ def test_a_test_that_takes_node_0_for_none_is_refused_without_compiling():
     assert "self.favorite is false for 0 as well as for None" in str(mistake)
 
 
+class CountsFromOne(Model):
+    Node = Range(1, 3)
+    owner = Var(Optional(Node))
+
+    @rule(i=Node)
+    def take(self, i):
+        when(not self.owner)
+        self.owner = i
+
+
+def test_without_a_node_0_that_test_is_accepted():
+    assert not mistakes_in_source(CountsFromOne())
+
+
 @pytest.mark.parametrize(
-    ("name", "status"), [("Grabs", 1), ("NodeAsTruth", 2), ("InRule", 2), ("InLastNode", 2), ("InTemporalProperty", 2)]
+    ("name", "status"),
+    [
+        pytest.param("Grabs", 1, marks=pytest.mark.middle),
+        ("NodeAsTruth", 2),
+        ("InRule", 2),
+        ("InLastNode", 2),
+        ("InTemporalProperty", 2),
+    ],
 )
 def test_only_a_run_of_an_accepted_model_is_shown_early(name, status, capsys, monkeypatch, tmp_path):
     monkeypatch.chdir(tmp_path)

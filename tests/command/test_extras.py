@@ -116,7 +116,7 @@ SLICE = "explaining.shrinking.deciding_lines.find_deciding_lines"
 OF_EVERY_CHECK = [
     SLICE,
     "diagnosing.hints.idle_parameters.with_idle_parameters",
-    "explaining.shrinking.simplification._rows_in_words",
+    "explaining.shrinking.simplification._Presentation._completed",
     "explaining.shrinking.simplification.reorder_trace",
     "explaining.advice.advise.advise",
 ]

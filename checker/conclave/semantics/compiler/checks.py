@@ -24,7 +24,6 @@ from conclave.semantics.frontend.class_body import (
 from conclave.semantics.frontend.lowering import lower
 from conclave.semantics.frontend.names import ForeignCall, functions_used, name_mistakes
 from conclave.semantics.frontend.source import expression_at, source_of
-from conclave.semantics.frontend.zero_tests import node_tests
 from conclave.semantics.transitions.system import TransitionSystem
 
 _CHECKED: WeakKeyDictionary[Model, dict[tuple[Any, bool], Any]] = WeakKeyDictionary()
@@ -101,7 +100,6 @@ def _check_function(
         return [misspelt], []
 
     mistakes = [*lowered.refusals, *name_mistakes(lowered, model, is_method)]
-    mistakes += node_tests(lowered, model) if is_method else ()
     if is_own_file(lowered.source.file):
         from conclave.semantics.frontend.constant_tests import constant_tests
         from conclave.semantics.frontend.drawn_values import drawn_globals

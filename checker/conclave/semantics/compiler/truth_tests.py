@@ -29,7 +29,7 @@ from conclave.semantics.compiler.symbolic_values import (
 )
 from conclave.semantics.compiler.typed_values import truth
 from conclave.semantics.frontend import core
-from conclave.semantics.frontend.zero_tests import describe_test_of_zero, is_test_of_node
+from conclave.semantics.frontend.constant_tests import diagnose_zero
 
 FORGOT_ALL = "did you forget all(...) or any(...)? To test for elements, write len(list({})) > 0"
 
@@ -96,15 +96,12 @@ def check_condition(evaluator: Evaluator, value: Any, node: core.Node) -> None:
 
 
 def check_test_of_zero(evaluator: Evaluator, value: Any, node: core.Truth) -> None:
-    """Reject a test that takes node 0 for no node, and warn of any other that takes 0 for None."""
+    """Warn of a test that takes 0 for None. If the 0 is a node, the front end has refused it."""
     inner = value.type.element_type if has_type(value, types.OptionalType) else None
     if not isinstance(inner, types.IntType) or not inner.contains(0) or isinstance(node.value, core.Local):
         return
-    problem, remedy = describe_test_of_zero(node)
-    if is_test_of_node(node, evaluator.model):  # in a function that the checks of the source do not take for a method
-        raise node.refuse(problem, remedy)
     # Harmless: the test is checked as Python runs it, and for a count or a term, 0 often does mean "none yet".
-    warn(evaluator.model, ModelWarning("truth", problem, remedy, node.position))
+    warn(evaluator.model, ModelWarning("truth", *diagnose_zero(node.text), node.position))
 
 
 def _diagnose(evaluator: Evaluator, obj: Any, node: core.Node) -> tuple[str, str] | None:

@@ -4,7 +4,7 @@ The core language makes truth tests and evaluation order explicit, so the meanin
 here. Start with ``core.py`` (the nodes), then ``lowering.py`` (syntax) and ``library.py`` (built-in functions).
 ``grammar.py`` lists the syntax that is understood, and ``classes.py`` has Python's rules for patterns.
 ``source.py`` finds the syntax tree of a function, and ``binding.py`` matches arguments to parameters. ``names.py``,
-``class_body.py``, ``constant_tests.py``, ``zero_tests.py`` and ``drawn_values.py`` find mistakes in the source.
+``class_body.py``, ``constant_tests.py`` and ``drawn_values.py`` find mistakes without executing anything.
 
 To add a construct of Python:
 

@@ -1,30 +1,57 @@
 """Rejects tests of the state that have the same result in every state, as ``len(self.votes) > 1`` without an index.
 
 Python accepts them, but the verdicts would be about another algorithm. A test of parameters alone is not among them.
+A test that takes node 0 for no node, as ``if not self.leader[i]``, is rejected for the same reason.
 """
 
 import ast
 import inspect
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
+from typing import Any
 
 from conclave.base.errors import ModelMistake
+from conclave.language.data.domains import OptionalOf, Variable, as_domain
 from conclave.language.data.types import BagType, BoolType, FifoType, IntType, MapType, OptionalType, SetType, Type
 from conclave.language.diagnostics.warnings import ModelWarning, warn
 from conclave.language.model import Model
-from conclave.semantics.frontend.core import Function
+from conclave.semantics.frontend import core
 from conclave.semantics.frontend.source import FunctionSource
 
 _Diagnosis = tuple[str, str] | None
 """A problem and a remedy."""
 
 
-def constant_tests(function: Function, model: Model) -> Iterator[ModelMistake]:
+def constant_tests(function: core.Function, model: Model) -> Iterator[ModelMistake]:
     source = function.source
     # An assertion is meant to be always true.
     asserted = {part for node in source.nodes if isinstance(node, ast.Assert) for part in ast.walk(node)}
     for node in source.nodes:
         if node not in asserted and (diagnosis := _diagnose(node, source, model)):
             yield ModelMistake(*diagnosis, source.position(node))
+    for test in (node for node in function.nodes if isinstance(node, core.Truth)):
+        declared = _declaration_of(test.value, type(model).declared_variables)
+        if isinstance(declared, OptionalOf) and declared.of is getattr(type(model), "Node", None):
+            nodes = as_domain(declared.of).resolve(model.parameters, model)
+            if isinstance(nodes, IntType) and nodes.contains(0):
+                yield test.refuse(*diagnose_zero(test.text))
+
+
+def diagnose_zero(text: str) -> tuple[str, str]:
+    remedy = f"write {text} is not None; if 0 is to count as false, write {text} not in (None, 0)"
+    return f"{text} is false for 0 as well as for None", remedy
+
+
+def _declaration_of(expression: core.Node, variables: Mapping[str, Any]) -> Any:
+    """Return the declared type of a part of the state, such as ``self.peer[i].leader``; otherwise None."""
+    match expression:
+        case core.Attribute(base=core.Local(name="self"), name=name):
+            declared = variables.get(name)
+            return declared.of if isinstance(declared, Variable) else declared
+        case core.Attribute(base=owner, name=name):
+            return getattr(_declaration_of(owner, variables), "fields", {}).get(name)
+        case core.Index(base=whole):
+            return getattr(_declaration_of(whole, variables), "of", None)
+    return None
 
 
 def _diagnose(node: ast.AST, source: FunctionSource, model: Model) -> _Diagnosis:
