@@ -9,6 +9,7 @@ from conclave.command import acceptance, progress
 from conclave.command.acceptance import Acceptance
 from conclave.command.main import main
 from conclave.semantics.compiler.checks import mistakes_in_source
+from conclave.semantics.requests.progress import Progress
 
 
 class Grabs(Election):
@@ -94,3 +95,14 @@ def test_a_large_model_is_not_accepted_before_it_is_compiled(monkeypatch):
     assert not question.is_certain()
     monkeypatch.setattr(acceptance, "_FIRST_WORK", 10**6)
     assert question.is_certain()
+
+
+def test_an_early_answer_waits_for_the_compiler(capsys, monkeypatch):
+    monkeypatch.setattr(progress, "_can_overwrite", lambda: True)
+    is_accepted = False
+    with progress.progress_display(is_accepted=lambda: is_accepted) as display:
+        display.on_easier_answer("uniqueness is violated")
+        assert not capsys.readouterr().err
+        is_accepted = True
+        display.watch(Progress(""))
+        assert "so far, uniqueness is violated" in capsys.readouterr().err

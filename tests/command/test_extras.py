@@ -206,7 +206,7 @@ def test_work_that_never_polls_ends_after_the_time_limit(part, monkeypatch, caps
 
 def test_slow_extras_do_not_hold_back_the_marks(monkeypatch, capsys):
     is_shown = threading.Event()
-    show = progress.ProgressDisplay.on_easier_answer
+    show = progress.ProgressDisplay.show_so_far
 
     def showing(display, line):
         show(display, line)
@@ -218,7 +218,7 @@ def test_slow_extras_do_not_hold_back_the_marks(monkeypatch, capsys):
 
     monkeypatch.setenv(RAISE_BUGS, "1")
     monkeypatch.setattr(progress, "_QUIET_EXTRA_SECONDS", 0)
-    monkeypatch.setattr(progress.ProgressDisplay, "on_easier_answer", showing)
+    monkeypatch.setattr(progress.ProgressDisplay, "show_so_far", showing)
     monkeypatch.setattr(simplification, "simplify_traces", waiting)
     assert main(RUN) == 1
     assert "✗ uniqueness" in capsys.readouterr().err

@@ -108,6 +108,10 @@ class ProgressDisplay:
         """Receive a verdict as soon as it is known."""
 
     def on_easier_answer(self, line: str) -> None:
+        """Receive a line on what is known while the search goes on."""
+        self.show_so_far(line)
+
+    def show_so_far(self, line: str) -> None:
         from conclave.command.terminal import wrap_text
 
         if self.watch is not None:
@@ -119,7 +123,7 @@ class ProgressDisplay:
         """Show the marks of a result first, if the block that prepares its lines and its run is slow."""
 
         def show() -> None:
-            self.on_easier_answer(", ".join(f"{verdict.sign} {verdict.property}" for verdict in result.verdicts))
+            self.show_so_far(", ".join(f"{verdict.sign} {verdict.property}" for verdict in result.verdicts))
 
         timer = threading.Timer(_QUIET_EXTRA_SECONDS, show)
         timer.start()
@@ -162,6 +166,7 @@ class _TerminalDisplay(ProgressDisplay):
         self._choice = choice
         self._line = StatusLine()
         self._pending: dict[str, Verdict] = {}
+        self._pending_lines: list[str] = []
         self._has_slow_values = False
         self.watch = self._show
 
@@ -170,7 +175,16 @@ class _TerminalDisplay(ProgressDisplay):
         if verdict.trace is not None and not verdict.has_witness:
             self._pending[verdict.property] = verdict
 
+    def on_easier_answer(self, line: str) -> None:
+        self._pending_lines.append(line)
+        self._print_lines()
+
+    def _print_lines(self) -> None:
+        while self._pending_lines and self._is_accepted():
+            self.show_so_far(self._pending_lines.pop(0))
+
     def _show(self, progress: Progress) -> None:
+        self._print_lines()
         is_long_check = time.perf_counter() - self._started >= _QUIET_CHECK_SECONDS
         if progress.seconds < _QUIET_SECONDS and not is_long_check:
             return
@@ -238,7 +252,7 @@ def progress_display(
 ) -> Iterator[ProgressDisplay]:
     """Provide the display that suits the output. For ``everything``, ``diagram`` and ``verbose``, see ``show_run``.
 
-    Counterexamples wait until ``is_accepted`` returns True.
+    On a terminal, counterexamples and early answers wait until ``is_accepted`` returns True.
     """
     if quiet:
         display = ProgressDisplay()

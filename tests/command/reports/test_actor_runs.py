@@ -101,3 +101,7 @@ def test_a_short_run_is_shown_in_full():
 )
 def test_bytes_are_decoded_if_they_are_text(data, text):
     assert format_packet(Datagram(data, 1, ("", 2))) == text
+
+
+def test_a_rare_change_is_shown_however_little_room_there_is(verdict):
+    assert "status: 'alive' → 'suspect'" in ShortList(message_flow(verdict.trace), 100, 3).text

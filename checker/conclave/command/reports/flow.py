@@ -29,7 +29,6 @@ from conclave.language.timeouts.expansion import slow_link
 from conclave.language.timeouts.suspend_parameters import suspends_of
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.interpreter.parties import is_party_of, is_same_party, node_type, parties
-from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.traces.absolute_counters import with_absolute_counters
 from conclave.semantics.traces.trace import Trace, TraceStep
 from conclave.semantics.traces.trace_text import node_name, short_node_name
@@ -74,12 +73,12 @@ class MessageFlow:
 
     @cached_property
     def decisive(self) -> frozenset[int]:
-        """The steps that change a variable on which the verdict depends. An actor has its state in one variable."""
+        """The steps that change a variable on which the verdict depends, in a model of rules."""
         from conclave.explaining.shrinking.deciding_lines import target_of
         from conclave.explaining.why.decisive_steps import decisive_steps
 
         model = self.trace.model
-        if self.refuted and not Traits.of(model).holds_objects:
+        if self.refuted:
             with extra("the choice of the steps that no fold hides"):
                 return decisive_steps(self.trace, None if self.trace.fault else target_of(model, self.refuted))
         return frozenset()

@@ -68,7 +68,7 @@ def _fit(
     loop_start = len(flow.trace) if flow.trace.loop_start is None else flow.trace.loop_start
     prefix = [number for number in rows if number <= loop_start]
     loop = rows[len(prefix) :]
-    shown = {*_faults(flow.trace), *flow.decisive.intersection(rows), *loop[:1], *rows[-1:]}
+    shown = {*_faults(flow.trace), *_decisive_steps(flow).intersection(rows), *loop[:1], *rows[-1:]}
     if fits(shown | {*loop}):
         shown.update(loop)
     for wanted in _wishes(flow, margin, prefix, loop):
@@ -106,6 +106,13 @@ def _without_routine(trace: Trace, margin: Margin, numbers: Sequence[int], shows
             yield number
 
 
+def _decisive_steps(flow: MessageFlow) -> frozenset[int]:
+    """The attributes of an actor cannot be tried one by one, so each counts unless it changes again and again."""
+    if not Traits.of(flow.trace.model).holds_objects:
+        return flow.decisive
+    return frozenset().union(*(numbers for numbers in _steps_by_attribute(flow.trace) if len(numbers) <= _MAX_ALIKE))
+
+
 def _faults(trace: Trace) -> set[int]:
     alike = defaultdict[Hashable, list[int]](list)
     for step in trace:
@@ -138,7 +145,7 @@ def routine_steps(flow: MessageFlow) -> frozenset[int]:
 def _rare_steps(flow: MessageFlow) -> set[int]:
     """Heartbeats and retries of actors change the same attributes again and again, so a rare change tells most."""
     trace = flow.trace
-    shown = _faults(trace) | _turning_points(flow) | {len(trace)}
+    shown = _faults(trace) | _turning_points(flow) | _decisive_steps(flow) | {len(trace)}
     if trace.loop_start is not None:
         shown.add(trace.loop_start + 1)
     for tick in sorted(flow.axis.merged):  # On a page, ticks in a row have the row of the last one.
