@@ -16,6 +16,7 @@ from conclave.base.secret_parts import MASK as MASK
 from conclave.base.secret_parts import (
     TRIVIAL_VALUE,
     Secret,
+    is_telling,
     may_be_shown,
     secret,
     secret_parts,
@@ -41,6 +42,14 @@ _FORMS = (
 _WORD_START = r"(?:(?<![^\W_])|(?<=\\x..)|(?<=\\[nrt])|(?<=%[\dA-Fa-f]{2}))"
 _WHITESPACE = r"(?:[\s+]|\\+[nrt]|%(?:25)?(?:20|0[9AaDd]))+"
 _SHORTENED = r"[\w-]{6,}(?=\.\.\.|…)|(?:(?<=\.\.\.)|(?<=…))[\w-]{6,}"
+_loaded: dict[tuple[bytes, bytes], None] = {}
+"""The settings from files that count as variables of the environment."""
+
+
+def add_setting(name: str, value: str) -> None:
+    """Mask a setting from a file like a variable of the environment, if it is written as one or may hold a secret."""
+    if name.isupper() or is_telling(name, value) or _has_credential(value):
+        _loaded[os.fsencode(name), os.fsencode(value)] = None
 
 
 def hidden_argument(argument: str) -> str:
@@ -105,7 +114,7 @@ def _covers(pattern: str, text: str) -> bool:
 
 def _environment() -> tuple[tuple[bytes, bytes], ...]:
     # Through its public methods, the environment takes longer to read than a text to mask.
-    return tuple(vars(os.environ).get("_data", os.environ).items())
+    return (*vars(os.environ).get("_data", os.environ).items(), *_loaded)
 
 
 @lru_cache(4096)

@@ -58,10 +58,19 @@ def may_be_shown(name: str, value: str) -> bool:
     return name == _TEST_NAME or bool(re.fullmatch(allowed, value))
 
 
+def is_telling(name: str, value: str) -> bool:
+    """Return whether a setting has the name of a secret, or a token in its value."""
+    return bool(re.match(_SECRET_NAME, name) or _tokens(value))
+
+
+def _tokens(value: str) -> list[str]:
+    return [run for run in re.findall(_TOKEN, unquote(value)) if not re.fullmatch(_NAME, run)]
+
+
 def secret_parts(name: str, value: str) -> Iterator[Secret]:
     """Yield the secrets in the URLs, the settings and the lines of a variable's value."""
     yield from secrets_in_urls(value)
-    yield from (secret(run) for run in re.findall(_TOKEN, unquote(value)) if not re.fullmatch(_NAME, run))
+    yield from map(secret, _tokens(value))
 
     parts = [line.strip() for line in value.splitlines()]
     parts += re.findall(r"^[\w.-]+:(?!//)([^\s:]+)$", value)  # user:password

@@ -43,10 +43,12 @@ def run(args: argparse.Namespace) -> int:
     from conclave.language.parameter_text import parse_parameters
     from conclave.loading.find_model import find_model
     from conclave.systems.actors.binding import origin_of
+    from conclave.systems.actors.import_guard import importing_for_real
     from conclave.systems.actors.model import ActorSystem
     from conclave.systems.actors.serve import serve
 
-    model = find_model(args.model)
+    with importing_for_real():
+        model = find_model(args.model)
     if not issubclass(model, ActorSystem):
         raise UsageError(f"{args.model} is a model, which can only be checked: write an Actor (conclave help actors)")
     actor_class: Any = origin_of(model).actor_class

@@ -14,14 +14,14 @@ import pkgutil
 import re
 import sys
 import traceback
-from contextlib import redirect_stdout
+from contextlib import ExitStack, redirect_stdout
 from pathlib import Path
 from types import ModuleType
 
 from conclave.base.commands import command_line
 from conclave.base.deadline import GaveUp
 from conclave.base.errors import ConclaveError, InternalError, ModelMistake, Position, UsageError
-from conclave.language.classes.declarations import MODEL_BUILDERS
+from conclave.language.classes.declarations import IMPORT_GUARDS, MODEL_BUILDERS
 from conclave.language.classes.marks import describe_mark
 from conclave.language.diagnostics.mistakes import did_you_mean
 from conclave.language.diagnostics.remedies import PUBLIC_NAMES, known_name_remedy
@@ -199,7 +199,7 @@ def _check_bases(module: ModuleType) -> None:
 
 def _load(path: Path) -> ModuleType:
     """A file that is no model may be a real program. It is not executed, and gives an empty module."""
-    from conclave.loading.model_files import may_define_model
+    from conclave.loading.model_files import may_define_model, names_from_conclave
     from conclave.loading.sibling_modules import (
         NoBytecodeLoader,
         package_of,
@@ -223,13 +223,16 @@ def _load(path: Path) -> ModuleType:
     assert spec is not None and spec.loader is not None
     module = importlib.util.module_from_spec(spec)
 
+    texts = {path: _read_or_none(path)}
+    names = names_from_conclave(path) if texts[path] else set()
     known = set(sys.modules)
     sys.modules[name] = module
-    texts = {path: _read_or_none(path)}
 
     try:
         # What the file prints must not mix with the results, which may be JSON.
-        with sibling_imports(path.parent, home), redirect_stdout(sys.stderr):
+        with sibling_imports(path.parent, home), redirect_stdout(sys.stderr), ExitStack() as guards:
+            for guard in IMPORT_GUARDS:
+                guards.enter_context(guard(names))
             spec.loader.exec_module(module)
             resolve_lazy_imports(known)
     except BaseException as problem:

@@ -70,20 +70,37 @@ def may_define_model(path: Path) -> bool:
     if lacks_import or bases & _DYNAMIC_IMPORTS:
         return True
 
-    files = [path]
-    missing = []
-    called = {name for function, _ in outline.calls for name in function}
-    for found in _imported_files([path], outline, bases | _with_parts(called, outline), bases, set()):
-        if isinstance(found, Path):
-            files.append(found)
-        else:
-            missing.append(found)
+    files, missing = _sources_of_classes(path, outline)
     if path in model_files(files) or (missing and "conclave" in outline.imports):  # it may change ``sys.path``
         return True
     if missing:
         problem = f"{path.name} is not run, since its base class comes from {missing[0]}, which is not found"
         raise ModelMistake(problem, remedy_for_misnamed_package(missing[0]) or _MISSING_BASE)
     return False
+
+
+def names_from_conclave(path: Path) -> set[str]:
+    """Return the names that a file may take from Conclave, itself or through the files from which its classes come.
+
+    ``*`` stands for any name, if a base class comes from a module that only the running file finds.
+    """
+    outline = _outline(path.read_bytes()) or _Outline()
+    files, missing = _sources_of_classes(path, outline)
+    names = {"*"} if missing or _with_parts(outline.bases, outline) & _DYNAMIC_IMPORTS else set()
+    for file in files:
+        outline = _outline(file.read_bytes()) or _Outline()
+        imported = {dotted.split(".")[-1] for _, _, dotted in outline.sources if dotted.startswith("conclave.")}
+        free = outline.bases.union(*(parts for _, parts in outline.derived)) - _defined(outline)
+        names |= (imported | free) - {"*"}
+    return names
+
+
+def _sources_of_classes(path: Path, outline: _Outline) -> tuple[list[Path], list[str]]:
+    """Return a file with those from which its base classes and factories may come, and the missing modules."""
+    bases = _with_parts(outline.bases, outline)
+    called = {name for function, _ in outline.calls for name in function}
+    found = [path, *_imported_files([path], outline, bases | _with_parts(called, outline), bases, set())]
+    return [one for one in found if isinstance(one, Path)], [one for one in found if isinstance(one, str)]
 
 
 def remedy_for_misnamed_package(module: str) -> str:

@@ -8,6 +8,9 @@ actor does next, so much of the package tests that. Start with ``actor.py``, the
 * One step: ``runtime.py`` calls the handlers, ``process.py`` feeds it events and choices, and ``sandbox.py`` refuses
   clocks, randomness and I/O. Behind it, and behind the machine of programs, ``real_effects.py`` stops real effects.
   ``snapshot.py`` and ``frames.py`` identify the state after it.
+* The guard before and after the steps: ``import_guard.py`` covers the import, and ``leftovers.py`` finalizers and exit
+  handlers. ``checked_code.py`` finds their code, and the files that ``open_files.py`` keeps it from writing to.
+  ``secret_files.py`` finds the secrets in the files that it reads.
 * The tables: ``local.py`` keeps the steps, ``numbering.py`` numbers them, and ``tables.py`` answers the search.
 * A check: ``subject.py`` is what the core calls, and ``checking.py`` runs the search. ``replay.py`` confirms each
   counterexample. Before "holds", ``audit.py`` tests for hidden state, ``hashing.py`` for the hashes of strings,

@@ -28,6 +28,7 @@ from conclave.systems.actors.config import ActorConfig
 from conclave.systems.actors.dropped_coroutines import record_dropped_coroutines
 from conclave.systems.actors.formatting import format_message, format_state, format_value
 from conclave.systems.actors.frames import UnreadableState, expose_pending_values
+from conclave.systems.actors.leftovers import guard_leftovers
 from conclave.systems.actors.line_tracer import LineTracer, SourceLine
 from conclave.systems.actors.predicates import truth_of
 from conclave.systems.actors.process import (
@@ -158,6 +159,7 @@ class Behavior:
 
         sandboxed = [cls for cls in dict.fromkeys(config.classes) if self.is_sandboxed(cls)]
         expose_pending_values(base for cls in sandboxed for base in cls.__mro__)
+        guard_leftovers()
         self.shared = SharedData(set(sandboxed))
         self.monitor = CallMonitor(self.shared)
         self.tracer = LineTracer(set(config.classes))

@@ -2,7 +2,8 @@
 
 The sandbox of actors and the virtual machine of programs should let no such call through. If they do, Python announces
 it to an audit hook first. Within ``Guarded``, the hook lets only the listed events happen. Python announces the opening
-of a file or a connection, but not each write to one that is open. Like the sandbox, this guards against accidents.
+of a file or a connection, but not each write to one that is open, so ``open_files.py`` diverts those. Like the sandbox,
+this guards against accidents.
 """
 
 import importlib
@@ -10,8 +11,9 @@ import os
 import sys
 import threading
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from functools import cache
+from itertools import takewhile
 from traceback import walk_stack
 from types import FrameType
 from typing import Any
@@ -20,9 +22,11 @@ from conclave.base.errors import ModelMistake
 from conclave.language.diagnostics.import_draws import is_stdlib
 from conclave.language.diagnostics.source_positions import LIBRARY_DIRS, is_checker_file
 from conclave.systems.actors import sandbox
+from conclave.systems.actors.checked_code import CHECKED_FILES
+from conclave.systems.actors.open_files import OPEN_FILES
 
 _COMPUTING = """
-array.__new__ builtins.breakpoint builtins.id code.__new__ compile exec
+array.__new__ builtins.breakpoint builtins.id code.__new__ compile
 function.__new__ gc.get_objects gc.get_referents gc.get_referrers marshal.dumps marshal.load marshal.loads
 object.__delattr__ object.__getattr__ object.__setattr__ pickle.find_class
 sys._current_exceptions sys._current_frames sys._getframe sys._getframemodulename sys.addaudithook sys.excepthook
@@ -42,6 +46,7 @@ _ALLOWED = frozenset((_COMPUTING + _READING).split())
 _CHANGES = os.O_WRONLY | os.O_RDWR | os.O_CREAT | os.O_TRUNC
 _ALLOWED_IF: dict[str, Callable[..., bool]] = {
     "open": lambda path, mode, flags: not flags & _CHANGES or path in (1, 2, os.devnull),
+    "exec": lambda code: True,  # the guard of imports notes the code
     "mmap.__new__": lambda descriptor, *options: descriptor == -1,
     "socket.bind": lambda socket, address: address == ("::1", 0),  # urllib3 tries at its import whether IPv6 works
     "sqlite3.connect": lambda database: database == ":memory:",
@@ -61,6 +66,10 @@ class _State(threading.local):
 
 _state = _State()
 
+type _Judge = Callable[[str, tuple[Any, ...], FrameType], None]
+OUTSIDE_OF_BLOCKS: list[_Judge] = []
+"""Each gets the events that no block guards, and may raise an exception to stop them."""
+
 
 class Guarded:
     """Guards a block, and raises ``ModelMistake`` at its end if it has stopped a call, whoever has caught that.
@@ -78,29 +87,48 @@ class Guarded:
     def __enter__(self) -> None:
         _install()
         self._outer = _state.guard
+        OPEN_FILES.divert()
         _state.guard = self
 
     def __exit__(self, *exception: object) -> None:
         _state.guard = self._outer
+        OPEN_FILES.restore()
         if self._refusal is not None:
             raise self._refusal from None
 
     def judge(self, event: str, arguments: tuple[Any, ...], frame: FrameType) -> None:
-        if _is_harmless(event, arguments) or self._is_covered():
-            return
-        stack = list(walk_stack(frame))
-        if _is_checkers([one for one, _ in stack]):
-            return
+        if not self.allows(event, arguments, frame):
+            self._refusal = self._refusal or self.refusal_of(event, arguments, frame)
+            raise sandbox.StepAborted
 
+    def allows(self, event: str, arguments: tuple[Any, ...], frame: FrameType) -> bool:
+        if _is_harmless(event, arguments) or self._is_covered():
+            return True
+        frames = (one for one, _ in walk_stack(frame))
+        return _is_checkers([*takewhile(lambda one: one.f_code is not call_guarded.__code__, frames)])
+
+    def refusal_of(self, event: str, arguments: tuple[Any, ...], frame: FrameType) -> ModelMistake:
+        stack = list(walk_stack(frame))
         own = [entry for entry in stack if not entry[0].f_code.co_filename.startswith((*LIBRARY_DIRS, "<"))]
         problem = f"{self._subject} would reach the real machine with {_call_text(event, arguments)}"
-        position = sandbox.user_position(own) or sandbox.user_position(stack)
-        self._refusal = self._refusal or ModelMistake(problem, self._remedy, position)
-        raise sandbox.StepAborted
+        return ModelMistake(problem, self._remedy, sandbox.user_position(own) or sandbox.user_position(stack))
 
 
 def guarding_actor() -> Guarded:
     return Guarded("the actor", "keep what has to survive in self.disk, and talk to others with self.send")
+
+
+def call_guarded(function: Callable[..., Any], /, *arguments: Any, **keywords: Any) -> Any:
+    """Call a callback of the checked code. If its block is over, nobody is left to refuse it, so it only ends."""
+    if _state.guard is not None:
+        return function(*arguments, **keywords)
+    with suppress(ModelMistake), guarding_actor():
+        return function(*arguments, **keywords)
+
+
+def is_guarded(caller: FrameType) -> bool:
+    """Return whether a frame is of the user or of a library, and in a guarded block."""
+    return _state.guard is not None and not is_stdlibs(caller) and not is_checker_file(caller.f_code.co_filename)
 
 
 @contextmanager
@@ -120,10 +148,18 @@ def _install() -> None:
     sys.addaudithook(_audit)
 
 
-def _audit(event: str, arguments: tuple[Any, ...], allowed: frozenset[str] = _ALLOWED, state: _State = _state) -> None:
+def _audit(
+    event: str,
+    arguments: tuple[Any, ...],
+    allowed: frozenset[str] = _ALLOWED,
+    state: _State = _state,
+    outside: list[_Judge] = OUTSIDE_OF_BLOCKS,
+    own_frame: Callable[[], FrameType] = sys._getframe,
+) -> None:
     """The defaults outlast the globals of this module, which Python clears at its exit while events still come."""
-    if event not in allowed and state.guard is not None:
-        state.guard.judge(event, arguments, sys._getframe(1))
+    if event not in allowed and (frame := own_frame().f_back) is not None:
+        for judge in outside if state.guard is None else [state.guard.judge]:
+            judge(event, arguments, frame)
 
 
 def _is_harmless(event: str, arguments: tuple[Any, ...]) -> bool:
@@ -138,11 +174,12 @@ def _is_checkers(frames: list[FrameType]) -> bool:
     if any(str(frame.f_globals.get("__name__")).startswith(_DEBUGGERS) for frame in frames):
         return True
 
-    foreign = [frame for frame in frames if frame.f_globals is _IMPORT_SYSTEM or not _is_stdlibs(frame)]
+    foreign = [frame for frame in frames if frame.f_globals is _IMPORT_SYSTEM or not is_stdlibs(frame)]
     for frame in foreign:
         if frame.f_globals is _IMPORT_SYSTEM:  # it writes bytecode
             return True
-        if frame.f_code.co_name == "<module>" and not is_checker_file(frame.f_code.co_filename):
+        file = frame.f_code.co_filename
+        if file in CHECKED_FILES or (frame.f_code.co_name == "<module>" and not is_checker_file(file)):
             break
 
     # The layers below write caches and handle signals. Of this layer, only the watchdog acts for itself.
@@ -150,7 +187,7 @@ def _is_checkers(frames: list[FrameType]) -> bool:
     return file == sandbox.__file__ or (is_checker_file(file) and not file.startswith(_SYSTEMS))
 
 
-def _is_stdlibs(frame: FrameType) -> bool:
+def is_stdlibs(frame: FrameType) -> bool:
     return is_stdlib(frame.f_globals.get("__name__")) and frame.f_code.co_filename.startswith((*LIBRARY_DIRS, "<"))
 
 

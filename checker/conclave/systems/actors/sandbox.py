@@ -42,6 +42,7 @@ _FORBIDDEN_BUILTINS = {
     **dict.fromkeys(("posix.urandom", "posix.getrandom", "posix.getpid"), _RANDOMNESS),
     **dict.fromkeys(("posix", "io.open", "_io.open", "builtins.input", "_socket", "select", "_sqlite3"), _FILES),
     **dict.fromkeys(("_thread.start_new_thread", "_thread.start_joinable_thread", "_asyncio"), _THREADS),
+    "atexit.register": ("the exit of Python", "an actor ends only by a crash: remove the handler"),
     **dict.fromkeys(("posix.fspath", "posix._path_normpath", "posix._path_splitroot_ex")),
 }
 """The (effect, remedy) of C functions, by name or by module. None exempts a function."""
@@ -52,8 +53,9 @@ _FORBIDDEN_MODULES = {
     **dict.fromkeys(("asyncio", "multiprocessing", "concurrent"), _THREADS),
 }
 _WAITS = {threading.Thread.start.__code__, threading.Condition.wait.__code__}
-_EXEMPT_MODULES = ("importlib", "_frozen_importlib", "linecache", "warnings", "logging")
-"""Modules that read files or the time without an effect on their caller."""
+_READING_MODULES = ("importlib", "_frozen_importlib", "linecache", "warnings")
+_EXEMPT_MODULES = (*_READING_MODULES, "logging")
+"""Modules that read files or the time without an effect on their caller. A handler of logging would write a file."""
 _HARMLESS_OWNERS = {list, dict, set, frozenset, str, bytes, tuple, int}
 
 STEP_TIMEOUT_SECONDS = 5.0
@@ -132,7 +134,8 @@ class CallMonitor:
         yield
 
     def _refuse(self, frame: FrameType, name: str, effect: tuple[str, str]) -> None:
-        if not _is_exempt(frame) and not is_checker_file(frame.f_code.co_filename):  # such as a handler of signals
+        is_exempt = _is_exempt(frame, _READING_MODULES if effect is _FILES else _EXEMPT_MODULES)
+        if not is_exempt and not is_checker_file(frame.f_code.co_filename):  # such as a handler of signals
             problem = f"the actor calls {name}: a check cannot depend on {effect[0]}"
             self.refusal = ModelMistake(problem, effect[1], user_position(walk_stack(frame)))
             raise StepAborted
@@ -151,10 +154,10 @@ def _builtin_effect(function: Any) -> tuple[str, tuple[str, str] | None]:
     return function.__qualname__, _FILES if is_io else None
 
 
-def _is_exempt(frame: FrameType) -> bool:
+def _is_exempt(frame: FrameType, modules: tuple[str, ...] = _EXEMPT_MODULES) -> bool:
     """Return whether the call comes from an import, a warning or logging within the step."""
     stack = takewhile(lambda entry: entry[0].f_code is not call_sandboxed.__code__, walk_stack(frame))
-    return any((caller.f_globals.get("__name__") or "").startswith(_EXEMPT_MODULES) for caller, _ in stack)
+    return any((caller.f_globals.get("__name__") or "").startswith(modules) for caller, _ in stack)
 
 
 @contextmanager

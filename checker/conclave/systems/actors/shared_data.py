@@ -22,6 +22,7 @@ from conclave.language.diagnostics.import_draws import find_draw, is_stdlib
 from conclave.language.diagnostics.mistakes import raise_all
 from conclave.language.diagnostics.source_positions import is_checker_file
 from conclave.systems.actors.actor import Actor, DeclaredAttribute
+from conclave.systems.actors.checked_code import CheckedCode
 from conclave.systems.actors.snapshot import CACHE, Snapshot
 
 _MISSING = object()
@@ -95,13 +96,16 @@ class SharedData:
         self.caches: dict[int, _Root] = {}
         """For each function behind a ``functools.cache``, by the ``id`` of its code, the root that holds the cache."""
         self._harmless = {name for cls in classes for name in cls.harmless}
+        self._checked = CheckedCode()
         for cls in classes:
+            self._checked.add(cls)
             self._add_class(cls)
 
     def add_function(self, frame: FrameType) -> None:
         """Snapshot everything that a function names, before its first execution."""
         code = frame.f_code
         self.codes.append(code)
+        self._checked.add_function(frame)
         self.namespaces[id(frame.f_globals)] = frame.f_globals
         names = {*code.co_names, *(c for c in code.co_consts if isinstance(c, str) and c.isidentifier())}
         loaded = {op.argval for op in dis.get_instructions(code) if op.opname.endswith(("_GLOBAL", "_NAME"))}

@@ -10,6 +10,7 @@ from pathlib import Path
 from zoneinfo import TZPATH
 
 from conclave.language.diagnostics.source_positions import LIBRARY_DIRS
+from conclave.systems.actors.secret_files import note_secrets
 
 _TARGETS = [path for path in sys.path if os.path.isabs(path) and any(Path(path).glob("*.dist-info"))]
 """Packages may be installed anywhere, as by ``pip install --target``."""
@@ -79,4 +80,7 @@ class RealFiles:
         if path in self._given:
             return self._given[path]
         with open(path, "rb") as file:
-            return file.read()
+            content = file.read()
+        if not path.startswith(INSTALLED):
+            note_secrets(path, content)
+        return content
