@@ -13,6 +13,7 @@ from conclave import (
     eventually,
     eventually_always,
     leads_to,
+    next_,
     recoverable,
     rule,
     step,
@@ -98,3 +99,35 @@ def test_a_formula_whose_predicate_fails_is_not_proved(wait):
             return always_eventually(atom(type(self).has_ratio) | off)
 
     assert marks(Dividing, "keeps a ratio", wait=wait) not in "✓◐○"
+
+
+class Blinker(Model):
+    """After eight right guesses, the lamp blinks forever. The guesses hide that run from random runs."""
+
+    guessed = Var(Range(9))
+    has_failed = Var(bool)
+    is_lit = Var(bool)
+
+    @rule(digit=Range(4))
+    def guess(self, digit):
+        when(not self.has_failed and self.guessed < 8)
+        if digit == self.guessed // 2:
+            self.guessed += 1
+        else:
+            self.has_failed = True
+
+    @rule
+    def blink(self):
+        when(self.guessed == 8)
+        self.is_lit = not self.is_lit
+
+    def is_dark(self):
+        return not self.is_lit
+
+    @temporal
+    def goes_dark(self):
+        return eventually(next_(always(self.is_dark)))
+
+
+def test_an_expansion_that_postpones_an_until_does_not_subsume_one_that_fulfils_it():
+    assert marks(Blinker, "goes dark") == "✗"
