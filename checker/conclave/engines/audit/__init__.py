@@ -7,8 +7,11 @@ differential testing on the very configuration that was checked. It tests a samp
 * ``by_coverage.py`` chooses the states after a search: one for each branch that the search has taken, and random ones.
   The branches come from ``semantics/compiler/branches.py`` and ``semantics/native/probes.py``.
 * ``random_runs.py`` serves the engines that list no states.
-* ``budget.py`` limits the random states of both.
+* ``dead_variables.py`` changes the values that a search forgets, which Python must not notice.
+* ``budget.py`` limits the random states of these three.
 * ``gaps.py`` compares runs with real numbers to their saturated forms.
 * ``discrepancy.py`` reports a difference, with its rule or property.
 * ``unreached.py`` turns the same coverage into a note for the author.
+
+Zones have their own audit in ``engines/zones/audit.py``, and formulas in ``engines/liveness/ltl/audit.py``.
 """

@@ -18,6 +18,7 @@ from conclave.engines.audit.comparison import StateComparison, value_of
 from conclave.engines.search.exploration import Exploration
 from conclave.language.classes.bytecode import is_user_class
 from conclave.language.classes.referenced_names import reachable_names
+from conclave.language.formulas.formula import Atom
 from conclave.language.model import State
 from conclave.language.steps import Step
 from conclave.semantics.interpreter.interpreter import instance_arguments
@@ -41,10 +42,12 @@ _MIN_STEPS = 140
 
 @activity(AUDIT)
 @unmetered()
-def audit_search(exploration: Exploration) -> UnreachedCode:
+def audit_search(exploration: Exploration, atoms: Sequence[Atom] = ()) -> UnreachedCode:
     """Compare the compiled model with Python, and return the lines of the author's rules that no step ran.
 
     Call it when the search is complete. Raises ``AuditError``.
+
+    atoms: those that the resets of a reduction must keep, though they are compiled only later.
     """
     samples = list(exploration.compiled.samples(exploration.search.remote_records()))
     audit = _SearchAudit(exploration)
@@ -55,6 +58,8 @@ def audit_search(exploration: Exploration) -> UnreachedCode:
         from conclave.engines.audit.gaps import audit_gaps
 
         audit_gaps(exploration.compiled, exploration.system.gaps)
+
+    _audit_dead_values(exploration, exploration.compiled.system.predicates, atoms)
 
     if exploration.has_random_access:
         budget = SampleBudget(_MIN_STEPS, exploration.search.states)
@@ -92,6 +97,22 @@ def audit_atoms(exploration: Exploration) -> None:
         audit = _SearchAudit(exploration)
         for sample in exploration.compiled.samples(only_later=True):
             audit.check_sample(sample)
+        if not exploration.system.reduction:  # else the audit of the search has asked the atoms
+            _audit_dead_values(exploration, exploration.compiled.system.later_predicates)
+
+
+def _audit_dead_values(exploration: Exploration, predicates: Sequence[Predicate], atoms: Sequence[Atom] = ()) -> None:
+    native = exploration.compiled
+    system = native.system
+    if not system.reduction and not system.model.counting:
+        return
+    from conclave.engines.audit.dead_variables import audit_dead_variables, reader_of, readers_of
+
+    readers = [*readers_of(predicates), *map(reader_of, atoms)]
+    stored = None
+    if exploration.has_random_access:
+        stored = (system.decode(native.layout.unpack(words)) for words in _in_random_order(exploration))
+    audit_dead_variables(system, system.model, system.reduction.resets if system.reduction else (), readers, stored)
 
 
 def _in_random_order(exploration: Exploration) -> Iterator[Words]:

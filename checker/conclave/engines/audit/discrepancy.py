@@ -9,6 +9,7 @@ from typing import Any
 
 from conclave.base.errors import Beyond, InternalError, ModelFault, Position
 from conclave.language.diagnostics.source_positions import is_checker_file, position_of
+from conclave.language.formulas.formula import Formula
 from conclave.language.model import Model, Rule, State
 from conclave.language.steps import Step
 from conclave.semantics.interpreter.interpreter import Interpreter, StepOutcome
@@ -18,7 +19,7 @@ _MAX_STATE_CHARACTERS = 600
 
 
 class AuditError(InternalError):
-    """The compiled model differs from the model's own Python in a reachable state."""
+    """What an engine searches differs from the model's own Python, or from a formula."""
 
 
 def step_discrepancy(
@@ -86,6 +87,39 @@ def horizon_discrepancy(model: Model, state: State, rule: Rule) -> AuditError:
     """Return the error for a rule that a bound cuts off only in the compiled model."""
     results = "no bound cuts off a step", "a bound cuts off a step"
     return _error(rule.position, f"the rule {rule.name}", _format_state(model, state), *results)
+
+
+def translation_discrepancy(name: str, formula: Formula, lasso: str, is_satisfied: bool) -> AuditError:
+    """Return the error for a lasso on which a formula differs from its translation, such as its automaton."""
+    rows = [
+        f"a formula differs from its {name}, so there is no verdict",
+        f"formula: {formula}",
+        f"lasso:   {lasso}",
+        f"The formula is {is_satisfied} on this lasso, and its {name} says {not is_satisfied}.",
+    ]
+    return AuditError("\n    ".join(rows))
+
+
+def dead_variable_discrepancy(
+    model: Model, state: State, changed: State, reader: Step | tuple[str, Callable[[Model], Any]]
+) -> AuditError:
+    """Return the error for a step, or a predicate with its name, that tells apart two states which a search merges."""
+    if isinstance(reader, Step):
+        subject = f"the step {reader}"
+        position = next(rule.position for rule in model.rules if rule.name == reader.rule)
+    else:
+        subject = f"the property {reader[0]}"
+        position = _property_position(model, *reader)
+
+    names = [name for name, a, b in zip(model.variables, state, changed, strict=True) if a != b]
+    headline = f"{subject} depends on a variable that the search forgets, so there is no verdict"
+    rows = [
+        headline if position is None else f"{position}: {headline}",
+        f"in the state:     {_format_state(model, state)}",
+        f"one result with:  {_format_state(model, state, names)}",
+        f"another one with: {_format_state(model, changed, names)}",
+    ]
+    return AuditError("\n    ".join(rows))
 
 
 def _error(position: Position | None, subject: str, state: str, python_result: str, compiled_result: str) -> AuditError:

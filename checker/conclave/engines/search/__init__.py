@@ -6,7 +6,8 @@ loops are *kernels*: Python functions that ``semantics/native/kernels/`` compile
 * Where states are kept: ``memory/``, ``disk/`` or ``cluster/``. ``persistence.py`` has the options for the last two.
   ``resumable.py`` moves a search to disk and saves checkpoints, with ``handover.py`` and ``checkpoint_upgrade.py``.
 * Reductions: ``symmetry/`` stores one state of each orbit. ``confluent_runs.py`` recovers the steps that partial-order
-  reduction has not stored, and ``restored_runs.py`` those that receive ignored messages.
+  reduction has not stored, and ``restored_runs.py`` those that receive ignored messages. ``dead_cells.py`` resets the
+  dead variables of one state.
 * Saturated gaps: ``restored_runs.py`` also follows a path with the real numbers, using ``real_numbers.py``.
 * Small models: ``state_table.py`` finds their states with the interpreter, and ``tabled.py`` presents the result as
   machine code.

@@ -4,20 +4,16 @@
 steps, so every other reduction sees a model that clears these variables itself.
 """
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any
 
-from conclave.engines.search.restored_runs import satisfies
+from conclave.engines.search.dead_cells import Resets
 from conclave.engines.search.symmetry.renaming import cells_of
 from conclave.engines.search.symmetry.resets import reset_values
 from conclave.engines.zones.undecided import Undecided
-from conclave.language.model import Model, State
 from conclave.semantics.transitions.expr import Expr, cells_in
-from conclave.semantics.transitions.system import CellState, Condition, Instance, Predicate, TransitionSystem
-
-Resets = Sequence[tuple[Condition, Mapping[int, int]]]
-"""Conditions, each with the values of the cells that are dead if it holds."""
+from conclave.semantics.transitions.system import Instance, Predicate, TransitionSystem
 
 
 def reset_cells(resets: Resets) -> set[int]:
@@ -52,20 +48,3 @@ def with_resets(system: TransitionSystem, resets: Resets) -> TransitionSystem:
     steps = tuple(map(completed_step, system.instances))
     later = [*system.later_predicates]
     return replace(system, instances=steps, compile_predicate=compile_predicate, later_predicates=later)
-
-
-def dead_in(system: TransitionSystem, resets: Resets, cells: CellState) -> Iterator[tuple[int, int]]:
-    """Yield the cells that are dead in a state and have yet to be reset, with their new values."""
-    for condition, values in resets:
-        if any(cells[cell] != value for cell, value in values.items()) and satisfies(system, condition, cells, 0):
-            yield from values.items()
-
-
-def after_resets(system: TransitionSystem, model: Model, state: State, dead: Mapping[int, int]) -> State:
-    """Return a state of ``model``, of which ``system`` is the control copy, with new values in some cells."""
-    values = dict(zip(model.variables, state, strict=True))
-    for name in {system.cells[cell].variable for cell in dead}:
-        value_type = model.variables[name]
-        leaves = zip(system.places[name][1], value_type.split(values[name]), strict=True)
-        values[name] = value_type.join([dead.get(cell, leaf) for cell, leaf in leaves])
-    return tuple(values.values())

@@ -17,8 +17,10 @@ from conclave.base.numerals import plural
 from conclave.checking.adapters.por.proof import ReductionProof
 from conclave.deciding.asking.unknown import all_unknown, compilation_stopped, stopped_by
 from conclave.engines.bdd.variables import Unsupported
+from conclave.engines.liveness.resolve import resolve_atoms
 from conclave.engines.search.exploration import Exploration, compile_for_search, explore
 from conclave.engines.search.search import NoConcreteRun, SearchStatus
+from conclave.language.formulas.formula import Atom, atoms_of
 from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import NO_MODEL_ERROR, Property
 from conclave.semantics.interpreter.subject import Traits
@@ -278,7 +280,7 @@ class ReducedCheck:
 
         is_audited = stopped is None and self._is_compiled
         if is_audited:
-            audit_search(exploration)
+            audit_search(exploration, _atoms_of(request))
 
         verdicts = []
         if search.status is SearchStatus.MODEL_ERROR:
@@ -344,6 +346,14 @@ class ReducedCheck:
             for verdict in analysis.verdicts(self._builder(exploration)):
                 verdicts.setdefault(verdict.property, self._report(verdict))
         return analysis.needs_all_steps
+
+
+def _atoms_of(request: Request) -> list[Atom]:
+    """Return the atoms of all formulas and witnesses. The audit does not take them from the proof that it tests."""
+    model = request.model
+    parts = (part for prop, formula in request.selection.temporal for part in (formula, prop.witness(model)))
+    formulas = (resolve_atoms(model, part) for part in parts if part is not None)
+    return [*dict.fromkeys(atom for formula in formulas for atom in atoms_of(formula).values())]
 
 
 def _reset_notes(system: TransitionSystem) -> Iterator[str]:

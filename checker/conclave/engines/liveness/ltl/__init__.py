@@ -5,6 +5,6 @@ connected component (SCC).
 
 * ``emptiness.py`` builds the product (``kernels_product.py``) and finds these SCCs. Start here.
 * ``buchi.py`` builds the automaton. ``shapes.py`` avoids it for common formulas, and ``streett.py`` keeps fairness
-  premises out of it.
+  premises out of it. ``audit.py`` compares the result of each with the formula.
 * ``short_lassos.py`` and ``fair_loops.py`` extract a counterexample, and ``lasso_check.py`` validates it independently.
 """

@@ -4,8 +4,9 @@ This module uses neither SCCs nor automata, and only looks up single transitions
 traces that the reference interpreter has replayed.
 """
 
-from collections.abc import Hashable, Sequence
+from collections.abc import Callable, Hashable, Sequence
 from dataclasses import dataclass
+from operator import and_, or_
 
 from conclave.base.errors import UsageError
 from conclave.engines.liveness.graph.csr import STUTTER, Graph
@@ -122,50 +123,72 @@ def starved_groups(run: ObservedRun, kinds: Sequence[Fairness]) -> list[int]:
 
 def evaluate(run: ObservedRun, formula: Formula) -> list[bool]:
     """Evaluate an LTL formula at each position of a lasso. Raise ``UsageError`` for CTL operators."""
-    count = len(run.positions)
-    successor = [*range(1, count), run.loop_start]
 
-    def fixpoint(start: bool, now: list[bool], carry: list[bool]) -> list[bool]:
-        # The least (from False) or greatest (from True) solution of: value = now or (carry and next value).
-        value = [start] * count
-        for k in [*reversed(range(count))] * 2:  # the first pass settles the start of the loop
-            value[k] = now[k] or (carry[k] and value[successor[k]])
+    def values_of(atom: Atom | StepAtom) -> list[int]:
+        return [atom.name in (at.atoms if isinstance(atom, Atom) else at.steps) for at in run.positions]
+
+    return [*map(bool, Lassos(len(run.positions), run.loop_start, values_of).evaluate(formula))]
+
+
+@dataclass(frozen=True)
+class Lassos:
+    """Lassos with the same length and start of the loop. A truth value is the bit set of the lassos that have it.
+
+    values_of: the value of an atom at each position.
+    true: the set of all lassos.
+    """
+
+    length: int
+    loop_start: int
+    values_of: Callable[[Atom | StepAtom], list[int]]
+    true: int = 1
+
+    def successor(self, position: int) -> int:
+        return position + 1 if position + 1 < self.length else self.loop_start
+
+    def evaluate(self, formula: Formula) -> list[int]:
+        """Evaluate an LTL formula at each position. Raise ``UsageError`` for CTL operators."""
+        true = self.true
+        always_true = [true] * self.length
+        never = [0] * self.length
+        parts = [*map(self.evaluate, formula.parts)]
+
+        match formula:
+            case Constant(value):
+                return always_true if value else never
+            case Atom() | StepAtom():
+                return self.values_of(formula)
+            case Not():
+                return [true ^ value for value in parts[0]]
+            case And():
+                return [*map(and_, *parts)]
+            case Or():
+                return [*map(or_, *parts)]
+            case Implies():
+                return [(true ^ left) | right for left, right in zip(*parts, strict=True)]
+            case Next():
+                return [parts[0][self.successor(k)] for k in range(self.length)]
+            case Eventually():
+                return self._fixpoint(0, parts[0], always_true)
+            case Always():
+                return self._fixpoint(true, never, parts[0])
+            case Until():
+                return self._fixpoint(0, parts[1], parts[0])
+            case WeakUntil():
+                return self._fixpoint(true, parts[1], parts[0])
+            case Release():
+                return self._fixpoint(true, [*map(and_, *parts)], parts[1])
+            case LeadsTo():
+                eventually = self._fixpoint(0, parts[1], always_true)
+                responds = [(true ^ left) | right for left, right in zip(parts[0], eventually, strict=True)]
+                return self._fixpoint(true, never, responds)
+        raise UsageError(f"{formula} is not a formula of linear time")
+
+    def _fixpoint(self, start: int, now: list[int], carry: list[int]) -> list[int]:
+        """Return the least (from 0) or greatest (from ``true``) solution of: value = now or (carry and next value)."""
+        value = now.copy()
+        following = start
+        for first in (self.loop_start, 0):  # the first pass settles the start of the loop
+            for k in reversed(range(first, self.length)):
+                following = value[k] = now[k] | (carry[k] & following)
         return value
-
-    always_true = [True] * count
-    never = [False] * count
-    parts = [evaluate(run, part) for part in formula.parts]
-
-    match formula:
-        case Constant(value):
-            return [value] * count
-        case Atom(name=name):
-            return [name in position.atoms for position in run.positions]
-        case StepAtom(name=name):
-            return [name in position.steps for position in run.positions]
-        case Not():
-            return [not value for value in parts[0]]
-        case And():
-            return [left and right for left, right in zip(*parts, strict=True)]
-        case Or():
-            return [left or right for left, right in zip(*parts, strict=True)]
-        case Implies():
-            return [not left or right for left, right in zip(*parts, strict=True)]
-        case Next():
-            return [parts[0][successor[k]] for k in range(count)]
-        case Eventually():
-            return fixpoint(False, parts[0], always_true)
-        case Always():
-            return fixpoint(True, never, parts[0])
-        case Until():
-            return fixpoint(False, parts[1], parts[0])
-        case WeakUntil():
-            return fixpoint(True, parts[1], parts[0])
-        case Release():
-            both = [left and right for left, right in zip(*parts, strict=True)]
-            return fixpoint(True, both, parts[1])
-        case LeadsTo():
-            eventually = fixpoint(False, parts[1], always_true)
-            responds = [not left or right for left, right in zip(parts[0], eventually, strict=True)]
-            return fixpoint(True, never, responds)
-    raise UsageError(f"{formula} is not a formula of linear time")

@@ -3,7 +3,8 @@
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 
-from conclave.language.formulas.formula import TRUE, Always, And, Formula, StepAtom
+from conclave.engines.liveness.ltl.audit import audit_translation
+from conclave.language.formulas.formula import TRUE, Always, And, Eventually, Formula, StepAtom
 from conclave.language.formulas.negation_normal_form import (
     NNF_FALSE,
     NNF_TRUE,
@@ -50,6 +51,14 @@ class FormulaShape:
         """Whether reaching the trigger refutes the formula, however the run continues."""
         return self.trigger is not None and self.hold == TRUE and not self.recur and self.is_plain
 
+    @property
+    def violation(self) -> Formula:
+        """The formula that holds in exactly the violating runs."""
+        settled = Always(balanced_tree(And, [self.lasting, *(~step for step in self.ceasing)]))
+        kept = [self.hold, *(~step for step in self.forbidden), *map(Eventually, self.recur)]
+        rest = Always(balanced_tree(And, kept)) & Eventually(settled)
+        return self.first & (rest if self.trigger is None else Eventually(self.trigger & rest))
+
 
 def conjuncts(formula: Formula) -> list[Formula]:
     """Split a formula into conjuncts, distributing ``always`` over conjunction."""
@@ -63,7 +72,14 @@ def conjuncts(formula: Formula) -> list[Formula]:
 
 
 def shape_of(formula: Formula) -> FormulaShape | None:
-    """Return the shape of exactly the runs that violate ``formula``, or None if it needs an automaton."""
+    """Return the audited shape of exactly the runs that violate ``formula``, or None if it needs an automaton."""
+    if (shape := _match_shape(formula)) is not None:
+        violation = shape.violation
+        audit_translation(~formula, "shape", lambda lassos: lassos.evaluate(violation)[0])
+    return shape
+
+
+def _match_shape(formula: Formula) -> FormulaShape | None:
     whole = _Demands.of(to_nnf(formula, positive=False))
     later = [_Demands.of(part) for part in whole.eventually]
     triggered = [part for part in later if part.now]

@@ -26,7 +26,7 @@ from conclave.deciding.decision import has_run
 from conclave.deciding.time_method import ROUND_DURATIONS, Fallback, time_method
 from conclave.engines.liveness.graph.csr import BoolArray
 from conclave.engines.search.search import NoConcreteRun
-from conclave.engines.zones.audit import Visit, audit_zones
+from conclave.engines.zones.audit import Visit, audit_dead_values, audit_zones
 from conclave.engines.zones.automaton import Kind
 from conclave.engines.zones.following import run_of
 from conclave.engines.zones.graph import ZoneGraph
@@ -187,6 +187,7 @@ class ZoneFindings:
         runs = ZoneRuns(ZoneGraph(self.search), self._model, self._conditions, self._is_last)
         if self._is_last:
             self._prepare_figure(runs, ahead)
+            audit_dead_values(self._space, self._model)
             self._audit(runs.zones, walks)
         self.runs = runs
         builder = self.builder

@@ -6,11 +6,11 @@ from conclave.base.thresholds import threshold
 from conclave.checking.adapters.explorer.zones.proof_budget import prove_with_diagrams
 from conclave.checking.engine import has_bdd_library
 from conclave.checking.zone_checkpoint import active_checkpoint
+from conclave.engines.search.dead_cells import Resets
 from conclave.engines.search.symmetry.renaming import cells_of
 from conclave.engines.search.symmetry.resets import reset_values
 from conclave.engines.zones.automaton import Automaton
 from conclave.engines.zones.clocks import owed_leader
-from conclave.engines.zones.resets import Resets
 from conclave.engines.zones.space import ZoneSpace
 from conclave.semantics.requests.request import Request
 from conclave.semantics.transitions.state_formulas import StateFormulas
