@@ -42,7 +42,7 @@ _MAX_WORK = 2.0
 """Of a search of hulls, in nominal seconds."""
 
 
-def _check(model, engine: str = "explorer", *, is_symmetric: bool = False, **fields) -> Run:
+def check_alone(model, engine: str = "explorer", *, is_symmetric: bool = False, **fields) -> Run:
     """Check a model without any reduction but those that the arguments allow."""
     options = {"reduced_only": True} if engine == "por" else {"exhaustive": True, "no_symmetry": not is_symmetric}
     fields = {"zones_may_drop_messages": False, "prefers_zones": True, "is_bounded": True, **fields}
@@ -51,7 +51,7 @@ def _check(model, engine: str = "explorer", *, is_symmetric: bool = False, **fie
 
 
 @contextmanager
-def _low_thresholds(are_low: bool = True) -> Iterator[None]:
+def low_thresholds(are_low: bool = True) -> Iterator[None]:
     with pytest.MonkeyPatch.context() as patch:
         patch.setenv(LOW_THRESHOLDS, str(int(are_low)))
         yield
@@ -63,7 +63,7 @@ def _checks_of_zones(model, **fields) -> tuple[Run, list[ZoneCheck]]:
     run = ZoneCheck.run
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(ZoneCheck, "run", lambda check: checks.append(check) or run(check))
-        result = _check(model, **fields)
+        result = check_alone(model, **fields)
     return result, [check for check in checks if check.exact.runs is not None or check.exact.search.has_failed]
 
 
@@ -91,7 +91,7 @@ def _arguments_of_hulls(check: ZoneCheck) -> tuple:
 
 def hulls(source: str, rng: Random, shape: Shape) -> bool:
     has_merged = False
-    with _low_thresholds(shape.is_symmetric):
+    with low_thresholds(shape.is_symmetric):
         for check in _checks_of_zones(load_class(source)(), is_symmetric=shape.is_symmetric)[1]:
             found = HullFindings(*_arguments_of_hulls(check))
             has_merged |= _to_its_end(found, check) and found.search.fields.stored < check.exact.search.fields.stored
@@ -100,7 +100,7 @@ def hulls(source: str, rng: Random, shape: Shape) -> bool:
 
 def eager_steps(source: str, rng: Random, shape: Shape) -> bool:
     has_reordered = False
-    with _low_thresholds(shape.is_symmetric):
+    with low_thresholds(shape.is_symmetric):
         for check in _checks_of_zones(load_class(source)(), is_symmetric=shape.is_symmetric)[1]:
             for has_hulls in (True, False) if check._locality else ():
                 eager = EagerFindings(*_arguments_of_hulls(check), check._locality)
@@ -114,7 +114,7 @@ def eager_steps(source: str, rng: Random, shape: Shape) -> bool:
 
 def refreshing_deliveries(source: str, rng: Random, shape: Shape) -> bool:
     has_reordered = False
-    with _low_thresholds(shape.is_symmetric):
+    with low_thresholds(shape.is_symmetric):
         for check in _checks_of_zones(load_class(source)(), is_symmetric=shape.is_symmetric)[1]:
             eager = check._locality and EagerFindings(*_arguments_of_hulls(check), check._locality)
             if eager and eager.begin_with_refreshing():
@@ -127,9 +127,9 @@ def refreshing_deliveries(source: str, rng: Random, shape: Shape) -> bool:
 def dead_variables(source: str, rng: Random, shape: Shape) -> bool:
     model = load_class(source)()
     drops_messages = rng.random() < 0.5
-    with _low_thresholds():
+    with low_thresholds():
         reduced, checks = _checks_of_zones(model, is_symmetric=True, zones_may_drop_messages=drops_messages)
-    compared = compare_verdicts(reduced.verdicts, _check(model).verdicts)
+    compared = compare_verdicts(reduced.verdicts, check_alone(model).verdicts)
     return bool(compared) and any(check._automaton.resets for check in checks)
 
 
@@ -140,9 +140,9 @@ def _may_take_ticks(model, rng: Random) -> dict[str, bool]:
 def symmetry(source: str, rng: Random, shape: Shape) -> bool:
     model = load_class(source)()
     method = _may_take_ticks(model, rng)
-    with _low_thresholds():
+    with low_thresholds():
         reduced, checks = _checks_of_zones(model, is_symmetric=True, **method)
-    compared = compare_verdicts(reduced.verdicts, _check(model, **method).verdicts)
+    compared = compare_verdicts(reduced.verdicts, check_alone(model, **method).verdicts)
     has_representatives = reduced.figures is not None and reduced.figures.representatives is not None
     return bool(compared) and (has_representatives or any(len(check._renamings or ()) > 1 for check in checks))
 
@@ -151,9 +151,9 @@ def ignored_messages(source: str, rng: Random, shape: Shape) -> bool:
     model = load_class(source)()
     method = _may_take_ticks(model, rng)
     allowed = {"may_drop_messages": True, "zones_may_drop_messages": True, "is_symmetric": shape.is_symmetric}
-    with _low_thresholds():
-        reduced = _check(model, **allowed, **method)
-    compared = compare_verdicts(reduced.verdicts, _check(model, **method).verdicts)
+    with low_thresholds():
+        reduced = check_alone(model, **allowed, **method)
+    compared = compare_verdicts(reduced.verdicts, check_alone(model, **method).verdicts)
     return bool(compared) and any(SKIPS_IGNORED in verdict.scope for verdict in reduced.verdicts)
 
 
@@ -161,32 +161,36 @@ def folded_links(source: str, rng: Random, shape: Shape) -> bool:
     """The proofs for a very short stall are many, so folding has many to refuse."""
     model = load_class(source)()
     stall = longest_stall(model)
-    short = _check(with_longer_stall(model, 1 - stall))
+    short = check_alone(with_longer_stall(model, 1 - stall))
     request = Request(short.model, memory=512 << 20, threads=1, is_single=True, widening_seconds=1e-9)
     evidence = any_stall(request, short, FoldedSearch(), _MAX_STATES)
     proofs = [one.folded for one in evidence if isinstance(one, ForAnyStall)]
-    return bool(proofs and compare_verdicts(proofs, _check(with_longer_stall(model, stall)).verdicts, covers_more=True))
+    return bool(
+        proofs and compare_verdicts(proofs, check_alone(with_longer_stall(model, stall)).verdicts, covers_more=True)
+    )
 
 
 def saturated_gaps(source: str, rng: Random, shape: Shape) -> bool:
     """The exact search has a bound on the terms."""
     model = load_class(source)()
     method = _may_take_ticks(model, rng)
-    reduced = _check(model, **method)
+    reduced = check_alone(model, **method)
     if not is_saturated(reduced.model):
         return False
     bounded = edited(source, "self.term[i] += 1", "within(self.term[i] < 5); self.term[i] += 1")
-    return bool(compare_verdicts(reduced.verdicts, _check(load_class(bounded)(), **method).verdicts, covers_more=True))
+    return bool(
+        compare_verdicts(reduced.verdicts, check_alone(load_class(bounded)(), **method).verdicts, covers_more=True)
+    )
 
 
 def por(source: str, rng: Random, shape: Shape) -> bool:
     model = load_class(source)()
     if has_instants(model):  # the engine refuses it
         return False
-    reduced = _check(model, "por", prefers_zones=False)
+    reduced = check_alone(model, "por", prefers_zones=False)
     if reduced.figures is None:
         return False
-    exact = _check(model, prefers_zones=False)
+    exact = check_alone(model, prefers_zones=False)
     compared = compare_verdicts(reduced.verdicts, exact.verdicts)
     return bool(compared) and exact.is_complete and reduced.figures.states < exact.figures.states
 
