@@ -86,7 +86,9 @@ def pytest_configure(config: pytest.Config) -> None:
     budgets.TRIAL_WORK = budgets.TIMED_TRIAL_WORK = 0
 
     # Many tests of suites have a model that works only for its own n. `test_changed_neighbors.py` sets this again.
-    budgets.RECORD_NEIGHBORS_WORK = 0
+    from conclave.regression.comparing import offers
+
+    offers.neighbors_of = lambda *origins, **options: []
 
 
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:

@@ -173,9 +173,14 @@ def spend_all(counts: Mapping[Unit, int]) -> None:
         spend(unit, count)
 
 
+def remaining_work() -> float:
+    """Return the nominal seconds until an allowance is spent. They are infinite if the work is unmetered."""
+    return min((allowance.remaining for allowance in _allowances.get()), default=inf)
+
+
 def count_until_spent(unit: Unit) -> int | None:
     """Return how much of this work would spend an allowance, for a library that takes a limit. None if unmetered."""
-    seconds = min((allowance.remaining for allowance in _allowances.get()), default=inf)
+    seconds = remaining_work()
     return None if seconds == inf else max(int(seconds / unit.seconds(1)), 0) + 1
 
 
@@ -209,6 +214,22 @@ def spending(allowance: Allowance, time_limit: float | None = None) -> Iterator[
         if allowance.is_overdue():
             for overdue in _backstop_records.get():
                 overdue.append(allowance)
+
+
+@contextmanager
+def part_of(deadline: Deadline, share: float, work: float = inf) -> Iterator[Deadline]:
+    """Yield the deadline of a block that may take a share of the work that is left, or else of the time.
+
+    If neither has a limit, the block gets ``work``.
+    """
+    seconds = 0.0 if deadline.is_interrupted else deadline.remaining
+    if is_metered():
+        work = share * remaining_work()
+    elif seconds is not None or work == inf:
+        yield deadline if seconds is None else Deadline(share * seconds)
+        return
+    with spending(Allowance(work), seconds) as part:
+        yield part
 
 
 @contextmanager

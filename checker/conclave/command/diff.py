@@ -77,7 +77,7 @@ def run(args: argparse.Namespace) -> int:
     from conclave.command.progress import load_kernels
     from conclave.command.reports.change_text import Detail, change_markdown, change_text, not_compared_text
     from conclave.command.write_reports import check_targets, write_file
-    from conclave.regression.comparing.changed_models import NotCompared
+    from conclave.regression.comparing.changed_models import NotCompared, SkipReason
 
     check_targets(args)
     _resolve_versions(args)
@@ -86,13 +86,17 @@ def run(args: argparse.Namespace) -> int:
     changes: list[VersionChange] = []
     skipped: list[NotCompared] = []
     held: list[VersionChange] = []
+    scopes: list[NotCompared] = []
     compare = _compare_since if args.since else _compare_named
     with ExitStack() as loaded_versions:
         try:
             for item in compare(args, loaded_versions):
                 if isinstance(item, NotCompared):
                     skipped.append(item)
-                    print(not_compared_text(item), flush=True)
+                    if held and item.reason is SkipReason.SCOPE:
+                        scopes.append(item)
+                    else:
+                        print(not_compared_text(item), flush=True)
                     continue
 
                 changes.append(item)
@@ -102,6 +106,8 @@ def run(args: argparse.Namespace) -> int:
                     held.append(item)
         finally:  # Ctrl-C must not lose the changes that are known
             _print_changed(held)
+            for scope in scopes:
+                print(not_compared_text(scope))
 
         is_upgradable = not args.since and all(map(_can_be_upgraded, changes))
         if not changes and not skipped:

@@ -230,6 +230,18 @@ RECORD_NEIGHBORS_WORK = 30.0
 OLD_NEIGHBOR_WORK = 12.0
 """For the old version, if the new one fails. A proof takes longer than a counterexample."""
 
+# The comparison of two versions. Under a limit of time or work, each method has a share of that instead.
+
+FURTHER_CONFIGURATION_WORK = 30.0
+"""For a configuration that the user has not asked for, but that a change needs."""
+SPARE_FAULT_WORK = 5.0
+"""For each further fault, once all changed lines have run."""
+EQUIVALENCE_WORK = 60.0
+DISTINGUISHING_WORK = 10.0
+COMPARED_VERDICTS_WORK = 30.0
+GLANCE_WORK = 6.0
+"""For the verdicts of the new version if a run has told the versions apart."""
+
 # Explanations.
 
 WHY_WORK = 2.0

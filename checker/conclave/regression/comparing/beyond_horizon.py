@@ -7,7 +7,7 @@ from dataclasses import replace
 from conclave.base.deadline import Cause
 from conclave.base.errors import ConclaveError
 from conclave.base.stack import call_on_large_stack
-from conclave.base.work import Allowance, spending
+from conclave.base.work import Allowance, spending, unmetered
 from conclave.checking.run_engine import run_engine
 from conclave.deciding import budgets
 from conclave.refuting.saved.replaying import replay_saved
@@ -57,7 +57,8 @@ def with_shared_violations(new: Run, in_new: EnterTree, old: Run, in_old: EnterT
 
     names = [verdict.property for verdict in failed]
     verdicts = {verdict.property: verdict for verdict in old.verdicts}
-    with spending(Allowance(budgets.NEIGHBOR_WORK)) as deadline, in_old(), suppress(ConclaveError):
+    # The work of the comparison may be spent by now.
+    with unmetered(), spending(Allowance(budgets.NEIGHBOR_WORK)) as deadline, in_old(), suppress(ConclaveError):
         question = request.about(Rebinder.of(request.model).fresh()).for_properties(names).until(deadline)
         answer = run_engine(question.with_options({}).with_tactics(widening_seconds=0))
         request.deadline.is_interrupted |= answer.interrupted

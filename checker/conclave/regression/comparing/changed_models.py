@@ -42,7 +42,7 @@ class SkipReason(Enum):
     LEFT_OUT = "left out"
     """The suite calls a configuration large, or the change cannot have touched a model that has ever worked."""
     SCOPE = "scope"
-    """The versions are the same in the configurations that were tried, and nothing is known of the others."""
+    """Which configurations were compared or searched, and how far. Nothing is known of the others."""
 
 
 @dataclass(frozen=True)

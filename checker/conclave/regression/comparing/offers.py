@@ -7,7 +7,7 @@ Without Git, a model counts as changed if a recorded result differs, or if its f
 
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import ExitStack, suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from functools import partial
 from pathlib import Path
 from typing import Any
@@ -51,6 +51,19 @@ class Offer:
     keys: Mapping[str, Any]
 
 
+@dataclass
+class Offers:
+    """What the neighbors of all suites have shown. ``undecided`` has those whose searches have not ended."""
+
+    found: list[Offer] = field(default_factory=list)
+    undecided: dict[Path, list[NeighborResult]] = field(default_factory=dict)
+
+    @property
+    def is_late(self) -> bool:
+        """Whether a faster machine might have found more."""
+        return any(one.is_late for findings in self.undecided.values() for one in findings)
+
+
 @dataclass(frozen=True)
 class _Failure:
     """Properties that are known to fail with these parameters."""
@@ -66,18 +79,18 @@ class _Failure:
         )
 
 
-def find_offers(results: Sequence[SuiteResult], memory: int | None) -> list[Offer]:
+def find_offers(results: Sequence[SuiteResult], memory: int | None) -> Offers:
     """Call this before the results are recorded. A suite that fails anyway, by a new violation, gets none."""
     by_suite: dict[Path, list[SuiteResult]] = {}
     for result in results:
         by_suite.setdefault(result.configuration.suite, []).append(result)
 
-    offers: list[Offer] = []
+    offers = Offers()
     for path, checked in by_suite.items():
         recorded = [result for result in checked if result.configuration.is_recorded]
         if recorded and not any(map(_has_failed, checked)):
             with ExitStack() as stack:
-                offers += _offers_for(path, recorded, memory, stack)
+                _add_offers(offers, path, recorded, memory, stack)
     return offers
 
 
@@ -85,7 +98,9 @@ def _has_failed(result: SuiteResult) -> bool:
     return result.run is None or result.interrupted or any(entry.is_new_violation for entry in result.differences)
 
 
-def _offers_for(path: Path, results: Sequence[SuiteResult], memory: int | None, stack: ExitStack) -> Iterator[Offer]:
+def _add_offers(
+    offers: Offers, path: Path, results: Sequence[SuiteResult], memory: int | None, stack: ExitStack
+) -> None:
     run = results[0].run
     first = results[0].configuration
     if run is None or not is_user_class(type(run.model)):
@@ -101,7 +116,8 @@ def _offers_for(path: Path, results: Sequence[SuiteResult], memory: int | None, 
     origins = [Origin(listed[config.name][1], config.parameters, config) for config in sound or configurations]
     failures = [_Failure(model.parameters, _expected_failures(config)) for config, model in listed.values()]
 
-    neighbors = neighbors_of(origins, [model for _, model in listed.values()])
+    # Without the old version, each fault that the model has never survived would be offered.
+    neighbors = neighbors_of(origins, [model for _, model in listed.values()], with_new_faults=old is not None)
     search = NeighborSearch(Side(old) if old else None, Side(new), budgets.RECORD_NEIGHBORS_WORK, memory)
     for finding in search.findings(neighbors):
         origin = finding.neighbor.origin
@@ -111,7 +127,9 @@ def _offers_for(path: Path, results: Sequence[SuiteResult], memory: int | None, 
         assert origin.configuration is not None
         if {*finding.unshared} - known - {*_expected_failures(origin.configuration)}:
             failures.append(_Failure(parameters, finding.violated))
-            yield _offer(finding, origin.configuration)
+            offers.found.append(_offer(finding, origin.configuration))
+        elif not finding.is_decided and not finding.unshared:
+            offers.undecided.setdefault(path, []).append(finding)
 
 
 def _bound(

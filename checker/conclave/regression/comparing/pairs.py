@@ -5,10 +5,11 @@ the model says it ``survives``. If code has changed (``changed_code.py``), their
 violation (``neighbors.py``). If all is the same, further configurations follow: with those faults, with the changed
 defaults that the suite overrides, and with each single fault or switch.
 A changed statement that none of them runs (``coverage.py``) is unknown.
+The last item is the scope. It names what a budget of work has left undecided; what the clock has, is unknown.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
-from contextlib import suppress
+from contextlib import AbstractContextManager, suppress
 from dataclasses import dataclass, replace
 from itertools import chain
 from os.path import relpath
@@ -17,6 +18,7 @@ from pathlib import Path
 from conclave.base.commands import command_line
 from conclave.base.deadline import Deadline
 from conclave.base.errors import ConclaveError, UsageError
+from conclave.base.work import part_of
 from conclave.deciding import budgets
 from conclave.diagnosing.faults.faults import faults_of, in_units_of
 from conclave.explaining.shrinking.simplification import simplify_traces
@@ -40,6 +42,8 @@ from conclave.regression.comparing.neighbors import (
     Origin,
     Parameters,
     Side,
+    WorkLimit,
+    describe_searches,
     latest,
     neighbors_of,
 )
@@ -50,13 +54,10 @@ from conclave.regression.suites.model_suites import smallest_first, suites_for
 from conclave.regression.suites.suite import Configuration, Suite, read_suite
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.request import Request
-from conclave.semantics.results.passing import Status
 from conclave.semantics.traces.trace_text import join_with_and
 
-_FURTHER_SECONDS = 30.0
-"""For a configuration that the user has not asked for, unless there is a time limit."""
-_SPARE_DIVISOR = 6
-"""Nobody has asked for a further fault if all changed lines have run. So it gets less time, and may stay undecided."""
+_SAME, _CHANGED, _UNDECIDED = "the same with", "changed with", "not decided with"
+_MORE_SECONDS = "out of time; allow more with --seconds"
 
 
 @dataclass(frozen=True)
@@ -100,6 +101,8 @@ class VersionPair:
         self._old = old
         self._new = new
         self._options = options
+        self._scopes: dict[str, dict[str, None]] = {words: {} for words in (_SAME, _CHANGED, _UNDECIDED)}
+        """The parameters of the comparisons so far, by their result."""
         sides = ((old, options.old_settings), (new, options.new_settings))
         self._name = " → ".join(" ".join([version.name, *settings]) for version, settings in sides)
         for version, settings in sides:  # a mistake in these is not one of a configuration
@@ -116,7 +119,7 @@ class VersionPair:
         compared: list[_Compared] = []
         for case in cases:
             try:
-                requests = self._requests(case, self._options.seconds)
+                requests = self._requests(case, Deadline(self._options.seconds))
             except UsageError as mistake:
                 if len(cases) == 1:
                     raise
@@ -136,22 +139,19 @@ class VersionPair:
         yield from self._beyond(compared)
 
     def _beyond(self, compared: Sequence[_Compared]) -> Iterator[VersionChange | NotCompared]:
-        """Yield what further configurations show. If all is the same, end with the scope of that answer."""
+        """Yield what further configurations show, and then the scope."""
         findings = []
         for finding in self._search_neighbors(compared):
             findings.append(finding)
             if finding.unshared:
                 yield self._blamed(finding)
-                return
-        if not all(one.change.is_none for one in compared):
-            return
-
-        is_same = True
-        for item in chain(self._for_defaults(compared), self._for_unrun_code(compared), self._for_survives()):
-            is_same &= item.status is Status.MET
-            yield item
-        if is_same:
-            yield self._scope(compared, findings)
+                break
+        else:
+            if all(one.change.is_none for one in compared):
+                yield from chain(self._for_defaults(compared), self._for_unrun_code(compared), self._for_survives())
+        if late := [str(one.neighbor) for one in findings if one.is_late and not one.is_decided and not one.unshared]:
+            yield NotCompared(SkipReason.UNKNOWN, f"{self._name}: {'; '.join(late)}", _MORE_SECONDS)
+        yield self._scope(findings)
 
     # Neighbors.
 
@@ -165,8 +165,9 @@ class VersionPair:
             for one in compared
         ]
         fixed = {setting.partition("=")[0] for setting in (*options.old_settings, *options.new_settings)}
+        is_same = all(one.change.is_none for one in compared)  # then each new fault gets a whole comparison
         with self._new.entered():
-            neighbors = neighbors_of(origins, [origin.model for origin in origins], fixed)
+            neighbors = neighbors_of(origins, [origin.model for origin in origins], fixed, with_new_faults=not is_same)
         old = Side(self._old, options.old_settings)
         new = Side(self._new, options.new_settings)
         search = NeighborSearch(old, new, budgets.DIFF_NEIGHBORS_WORK, options.memory, options.seconds)
@@ -181,26 +182,20 @@ class VersionPair:
         names = [name for name in finding.unshared if name not in undecided]
         if old is None or new is None or not names:
             problem = f"the new version violates {join_with_and(finding.unshared)}, and the old one is not decided"
+            self._scopes[_UNDECIDED][str(finding.neighbor)] = None
             return NotCompared(SkipReason.UNKNOWN, title, f"{problem}; give these parameters to compare them")
 
+        self._scopes[_CHANGED][str(finding.neighbor)] = None
         old, new = (replace(run, verdicts=tuple(v for v in run.verdicts if v.property in names)) for run in (old, new))
         with self._new.entered():
             new = simplify_traces(new, deadline=Deadline(self._options.seconds))
         entered = (self._old.entered, self._new.entered)
         return VersionChange(title, old, new, BehaviorDifference(), *entered, is_exhaustive=False)
 
-    def _scope(self, compared: Sequence[_Compared], findings: Sequence[NeighborResult]) -> NotCompared:
-        shown = (shown_parameters(one.requests[1].model) for one in compared)
-        same = dict.fromkeys(" ".join(f"{name}={text}" for name, text in one.items()) for one in shown)
-        searched = [one for one in findings if one.new is not None]
-        groups = {
-            "no new violation with": [one for one in findings if one.is_decided],
-            "no new violation in a part of the runs with": [one for one in searched if not one.is_decided],
-            "not searched:": [one for one in findings if one.new is None],
-        }
-        lines = [f"{words} {'; '.join(str(one.neighbor) for one in group)}" for words, group in groups.items() if group]
-        title = f"the same with {'; '.join(one or 'its defaults' for one in same)}"
-        return NotCompared(SkipReason.SCOPE, f"{self._name}: {title}; other parameters may differ", "\n".join(lines))
+    def _scope(self, findings: Sequence[NeighborResult]) -> NotCompared:
+        first, *rest = (f"{words} {'; '.join(group)}" for words, group in self._scopes.items() if group)
+        title = f"{self._name}: {first}; other parameters may differ"
+        return NotCompared(SkipReason.SCOPE, title, "\n".join([*rest, *describe_searches(findings)]))
 
     # The configurations that are asked for.
 
@@ -254,7 +249,9 @@ class VersionPair:
             case = _Case({name: value for name, value in first.parameters.items() if name not in unused})
             reason = f"for the default of {', '.join(unused)}"
             try:
-                yield self._compare(case, self._requests(case, self._further_seconds), reason).change
+                with self._limit_of_needed() as deadline:
+                    change = self._compare(case, self._requests(case, deadline), reason).change
+                yield change
             except UsageError as mistake:
                 yield NotCompared(SkipReason.UNKNOWN, f"{self._name}: {reason}", str(mistake).partition("\n")[0])
 
@@ -284,9 +281,11 @@ class VersionPair:
         for added in dict.fromkeys([*survived, *additions]):
             case = replace(base.case, added=(*base.case.added, *added), configuration=config)
             is_needed = added in survived or any(unrun)
+            spare = WorkLimit(self._options.seconds)
             try:
-                requests = self._requests(case, self._further_seconds / (1 if is_needed else _SPARE_DIVISOR))
-                change = self._compare(case, requests, reason).change
+                with self._limit_of_needed() if is_needed else spare.spending(budgets.SPARE_FAULT_WORK) as deadline:
+                    requests = self._requests(case, deadline)
+                    change = self._compare(case, requests, reason).change
             except ConclaveError as refusal:
                 if not _accepts(self._old, case) and not _accepts(self._new, case):
                     continue
@@ -294,8 +293,8 @@ class VersionPair:
                 return
             if requests[0].deadline.is_interrupted:
                 raise KeyboardInterrupt
-            if change.is_unknown and not is_needed:
-                continue
+            if change.is_unknown and not is_needed and not spare.is_late:
+                continue  # the scope names it
             if not change.is_none:
                 yield change
                 return
@@ -357,13 +356,13 @@ class VersionPair:
             places.setdefault(statement.function, f"{shown}:{statement.lines.start} in {statement.function}")
         yield from places.values()
 
-    @property
-    def _further_seconds(self) -> float:
-        return _FURTHER_SECONDS if self._options.seconds is None else self._options.seconds
+    def _limit_of_needed(self) -> AbstractContextManager[Deadline]:
+        """Return the limit of a configuration that the user has not asked for, but that a change needs."""
+        return part_of(Deadline(self._options.seconds), 1, budgets.FURTHER_CONFIGURATION_WORK)
 
     # One configuration.
 
-    def _requests(self, case: _Case, seconds: float | None) -> tuple[Request, Request]:
+    def _requests(self, case: _Case, deadline: Deadline) -> tuple[Request, Request]:
         """Raise ``UsageError`` if a version refuses the parameters."""
         options = self._options
         old_settings, new_settings = (
@@ -376,8 +375,6 @@ class VersionPair:
             if case.earlier is None:
                 raise
             old = self._old.instantiate(case.earlier, old_settings)
-
-        deadline = Deadline(seconds)
         return self._request(self._old, old, case, deadline), self._request(self._new, new, case, deadline)
 
     def _request(self, version: ModelVersion, model: Model, case: _Case, deadline: Deadline) -> Request:
@@ -393,6 +390,9 @@ class VersionPair:
         is_compiled = Traits.of(new.model).has_compiled_steps
         is_renaming = is_compiled and not is_edited and old.model.parameters == new.model.parameters
         change = compare_versions(title, old, new, self._options.visible, *entered, case.configuration, is_renaming)
+        shown = " ".join(f"{name}={text}" for name, text in shown_parameters(new.model).items())
+        result = _SAME if change.is_none else _UNDECIDED if change.is_unknown else _CHANGED
+        self._scopes[result][shown or "its defaults"] = None
         return _Compared(case, requests, change, is_edited)
 
     def _title(self, case: _Case, model: Model | None = None) -> str:

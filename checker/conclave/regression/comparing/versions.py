@@ -10,19 +10,21 @@ If a suite names another engine, saved runs or wider limits, its verdicts follow
 If a model with durations is too large for exact searches, single checks give the verdicts, and a proof follows.
 """
 
-import time
 from collections.abc import Callable, Iterator, Sequence
-from contextlib import suppress
+from contextlib import contextmanager, suppress
 from dataclasses import replace
 from functools import partial
+from math import inf
 from typing import Any
 
 from conclave.base.deadline import Deadline, GaveUp, interruptible
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.numerals import plural
 from conclave.base.stack import call_on_large_stack
+from conclave.base.work import part_of
 from conclave.checking.further.remarks import limits_duplicates
 from conclave.checking.run_engine import run_engine
+from conclave.deciding import budgets
 from conclave.deciding.questions import (
     FIRST_BUDGET,
     asks_about_competition,
@@ -115,14 +117,6 @@ _GLANCE_RUNS = 2000
 _MORE_SECONDS = "more --seconds may find a run that shows it"
 _MORE_FAULTS = "runs with instants are not compared, but a fault such as crashes=1 may change a result"
 
-# Without a time limit, each method has its own. With one, it has a share of the time that is left.
-_PROOF_SECONDS = 60.0
-_SEARCH_SECONDS = 10.0
-_SLOWDOWN = 4
-_VERDICT_SECONDS = 30.0
-_GLANCE_SECONDS = 6.0
-"""For the verdicts of the new version if a run has told the versions apart."""
-
 
 def compare_versions(
     title: str,
@@ -201,8 +195,10 @@ class _Comparison:
             self._try_rules()
             if self._proof:
                 return self._by_rules_or_states()
-        after = self._as_in_suite(self._new.until(self._share(1 / 3)), self._in_new, config)
-        before = self._as_in_suite(self._old.until(self._share(1 / 2)), self._in_old, config)
+        with part_of(self._deadline, 1 / 3) as part:
+            after = self._as_in_suite(self._new.until(part), self._in_new, config)
+        with part_of(self._deadline, 1 / 2) as part:
+            before = self._as_in_suite(self._old.until(part), self._in_old, config)
         change = self._change(before, after, self._found or BehaviorDifference(), is_exhaustive=False)
         if not change.is_none:
             return change
@@ -252,8 +248,8 @@ class _Comparison:
     def _try_rules(self) -> None:
         if self._rules is None:
             self._compile(self._old.model, self._new.model)
-            self._attempt(lambda rules: rules.run_in_lockstep(self._first_steps), _SEARCH_SECONDS)
-            self._attempt(RuleComparison.prove, _PROOF_SECONDS, share=1)
+            self._attempt(lambda rules: rules.run_in_lockstep(self._first_steps))
+            self._attempt(RuleComparison.prove, budgets.EQUIVALENCE_WORK, share=1)
 
     def _by_rules_or_states(self) -> VersionChange:
         rules = self._rules
@@ -278,8 +274,8 @@ class _Comparison:
 
     def _by_zones(self) -> VersionChange:
         """The default engine may search only a copy with counters, whose sizes would not do for the proof."""
-        before = self._search_zones(self._old.until(self._time_for_zones(1 / 2)), self._in_old)
-        after = None if before is None else self._search_zones(self._new.until(self._time_for_zones(1)), self._in_new)
+        before = self._search_zones(self._old, self._in_old, share=1 / 2)
+        after = None if before is None else self._search_zones(self._new, self._in_new, share=1)
         if before is None or after is None:
             return self._by_single_checks()
         if not before.is_complete or not after.is_complete:
@@ -290,29 +286,36 @@ class _Comparison:
         if not change.is_none or any(changed_durations(self._old.model, self._new.model)):
             return change
         if has_growing_numbers(before.model, after.model):
-            return self._with_growing_numbers(change, _GLANCE_SECONDS)
+            return self._with_growing_numbers(change, budgets.GLANCE_WORK)
 
         old = self._old.about(before.model)
         new = self._new.about(after.model)
         parts = "their rules"
-        with suppress(GaveUp), interruptible(self._deadline), interruptible(self._limit(_PROOF_SECONDS, 1)):
+        with self._trying(budgets.EQUIVALENCE_WORK, share=1):
             parts = call_on_large_stack(lambda: control_differences((old, self._in_old), (new, self._in_new)))
             if not parts:
                 limits = [limit for verdict in before.within_first_limits().verdicts for limit in verdict.limits]
                 return replace(change, evidence=_limited("rules, properties and durations agree", limits))
-            self._old = self._old.until(self._limit(_GLANCE_SECONDS, 1))
-            self._new = self._new.until(self._old.deadline)
+        with suppress(GaveUp), interruptible(self._deadline), part_of(self._deadline, 1, budgets.GLANCE_WORK) as part:
+            self._old = self._old.until(part)
+            self._new = self._new.until(part)
             if not (by_ticks := self._by_states(before, after)).is_unknown:
                 return by_ticks
         remedy = _MORE_FAULTS if has_instants(old.model) or has_instants(new.model) else _MORE_SECONDS
         reason = f"the verdicts agree, but these may differ: {parts}; {remedy}"
         return replace(change, difference=BehaviorDifference(unknown=reason))
 
-    def _search_zones(self, request: Request, entered: EnterTree) -> Run | None:
-        """Return None if a single check is to take over."""
+    def _search_zones(self, request: Request, entered: EnterTree, share: float) -> Run | None:
+        """Return None if a single check is to take over. A configuration has the time that ``check`` gives it."""
+        config = self._configuration
+        work = inf if config is not None and config.engine == EXPLORER else budgets.EQUIVALENCE_WORK
+        whole = self._deadline
+        if config is not None and work == inf and config.seconds is not None and whole.remaining is None:
+            whole, share = Deadline(config.seconds), 1
         search = partial(self._check, entered=entered, engine=EXPLORER)
-        exact = request.with_options({"exhaustive": True})
-        return unless_large(exact, search) if self._may_take_single_checks else search(exact)
+        with part_of(whole, share, work) as part:
+            exact = request.until(part).with_options({"exhaustive": True})
+            return unless_large(exact, search) if self._may_take_single_checks else search(exact)
 
     # By single checks.
 
@@ -323,8 +326,8 @@ class _Comparison:
 
     def _compare_single_checks(self) -> VersionChange:
         """Their sizes may be those of a smaller scope, so a proof that the rules agree names them."""
-        before = self._check_singly(self._old.until(self._time_for_single_check(1 / 2)), self._in_old)
-        after = self._check_singly(self._new.until(self._time_for_single_check(1)), self._in_new)
+        before = self._check_singly(self._old, self._in_old, share=1 / 2)
+        after = self._check_singly(self._new, self._in_new, share=1)
         figures = (*changed_assumptions(before, after), *surely_changed_failover(before, after))
         change = self._change(before, after, BehaviorDifference(), is_exhaustive=False, figures=figures)
         if not change.is_none or any(changed_durations(self._old.model, self._new.model)):
@@ -340,19 +343,17 @@ class _Comparison:
         evidence = " for ".join(filter(None, ["rules, properties and durations agree", scope]))
         return self._with_evidence(change, evidence, before)
 
-    def _check_singly(self, request: Request, entered: EnterTree) -> Run:
-        if self._configuration is None:
-            return self._check(request, entered)
-        return self._as_in_suite(request, entered, replace(self._configuration, engine=AUTO))
-
-    def _time_for_single_check(self, share: float) -> Deadline:
+    def _check_singly(self, request: Request, entered: EnterTree, share: float) -> Run:
         """A configuration of a suite has the time that ``check`` gives it."""
-        return self._limit(_PROOF_SECONDS, share) if self._configuration is None else self._share(share)
+        if self._configuration is None:
+            return self._check_within(request, entered, budgets.EQUIVALENCE_WORK, share)
+        with part_of(self._deadline, share) as part:
+            return self._as_in_suite(request.until(part), entered, replace(self._configuration, engine=AUTO))
 
     # With numbers that grow forever.
 
-    def _with_growing_numbers(self, change: VersionChange, seconds: float) -> VersionChange:
-        """Add the comparison of behavior to that of the verdicts. ``seconds`` is the time for the state graphs."""
+    def _with_growing_numbers(self, change: VersionChange, work: float) -> VersionChange:
+        """Add the comparison of behavior to that of the verdicts. ``work`` is for the state graphs."""
         if self._found is not None or not change.is_none:
             return replace(change, difference=self._found or change.difference)
         if not change.old.is_complete or not change.new.is_complete:
@@ -363,7 +364,8 @@ class _Comparison:
             evidence = f"rules, properties and durations agree for {wide.scope}"
             return self._with_evidence(change, evidence, change.old)
 
-        bounded = self._by_bounded_states(change, seconds)
+        with part_of(self._deadline, 2 / 3, work) as part:
+            bounded = self._by_bounded_states(change, part)
         if bounded.is_none and not self._rule_differences(change, is_wide=False).parts:
             reason = f"the versions agree for small numbers, but with larger ones they may differ in {wide.parts}"
         elif bounded.is_none or bounded.figures:
@@ -373,20 +375,18 @@ class _Comparison:
 
         if self._rules is None:
             self._compile(self._old.model, self._new.model)
-        self._attempt(lambda rules: rules.confirm(bounded.difference), _SEARCH_SECONDS)
-        self._attempt(lambda rules: rules.run_in_lockstep(_LATER_STEPS), _GLANCE_SECONDS)
+        self._attempt(lambda rules: rules.confirm(bounded.difference))
+        self._attempt(lambda rules: rules.run_in_lockstep(_LATER_STEPS), budgets.GLANCE_WORK)
         return replace(change, difference=self._found or BehaviorDifference(unknown=reason))
 
     def _rule_differences(self, change: VersionChange, is_wide: bool) -> RuleDifferences:
         versions = self._searched_versions(change.old, change.new)
-        limit = self._processor_limit(_PROOF_SECONDS, 2 / 3)
-        with suppress(GaveUp), interruptible(self._deadline), interruptible(limit):
+        with self._trying(budgets.EQUIVALENCE_WORK, share=2 / 3):
             return call_on_large_stack(lambda: rule_differences(*versions, is_wide=is_wide))
         return RuleDifferences("their rules")
 
-    def _by_bounded_states(self, change: VersionChange, seconds: float) -> VersionChange:
+    def _by_bounded_states(self, change: VersionChange, deadline: Deadline) -> VersionChange:
         """Compare the graphs up to a bound. A run that only one of them has is not yet a difference of the versions."""
-        deadline = self._limit(seconds, 2 / 3)
         versions = self._searched_versions(change.old, change.new, brief_until=deadline)
         with suppress(GaveUp, ModelMistake), interruptible(self._deadline):
             before, after = call_on_large_stack(lambda: search_with_equal_bounds(*versions))
@@ -431,7 +431,7 @@ class _Comparison:
         if has_growing_numbers(before.model, after.model):
             figures = (*changed_assumptions(before, after), *changed_failover(before, after))
             change = self._change(before, after, BehaviorDifference(), figures=figures)
-            return self._with_growing_numbers(change, _VERDICT_SECONDS)
+            return self._with_growing_numbers(change, budgets.COMPARED_VERDICTS_WORK)
 
         change = self._by_states(before, after)
         if change.is_none:
@@ -466,6 +466,10 @@ class _Comparison:
             result = simplify_traces(result, deadline=self._deadline)
         self._deadline.is_interrupted |= result.interrupted
         return result
+
+    def _check_within(self, request: Request, entered: EnterTree, work: float, share: float) -> Run:
+        with part_of(self._deadline, share, work) as part:
+            return self._check(request.until(part), entered)
 
     def _by_states(self, before: Run, after: Run) -> VersionChange:
         verdicts = (*before.within_first_limits().verdicts, *after.within_first_limits().verdicts)
@@ -534,12 +538,12 @@ class _Comparison:
 
     def _without_states(self) -> VersionChange:
         self._resize(self._searched)
-        self._attempt(RuleComparison.aim, _SEARCH_SECONDS / 2)
+        self._attempt(RuleComparison.aim, budgets.DISTINGUISHING_WORK / 2)
         if not self._has_larger_budgets:  # an invariant of the first budget need not hold with more early timeouts
-            self._attempt(RuleComparison.prove_invariants, _PROOF_SECONDS, share=1 / 2)
-        self._attempt(RuleComparison.run_machine_code, _SEARCH_SECONDS)
-        self._attempt(lambda rules: rules.aim(effort=4), _SEARCH_SECONDS)
-        self._attempt(lambda rules: rules.run_in_lockstep(_LATER_STEPS), _SEARCH_SECONDS)
+            self._attempt(RuleComparison.prove_invariants, budgets.EQUIVALENCE_WORK, share=1 / 2)
+        self._attempt(RuleComparison.run_machine_code)
+        self._attempt(lambda rules: rules.aim(effort=4))
+        self._attempt(lambda rules: rules.run_in_lockstep(_LATER_STEPS))
         if self._proof:
             return self._proved()
 
@@ -550,8 +554,8 @@ class _Comparison:
         if (found := self._found) is not None:
             return self._with_quick_verdicts(found)
 
-        after = self._check(self._new.until(self._limit(_VERDICT_SECONDS, 1 / 3)), self._in_new)
-        before = self._check(self._old.until(self._limit(_VERDICT_SECONDS, 1 / 2)), self._in_old)
+        after = self._check_within(self._new, self._in_new, budgets.COMPARED_VERDICTS_WORK, share=1 / 3)
+        before = self._check_within(self._old, self._in_old, budgets.COMPARED_VERDICTS_WORK, share=1 / 2)
         if before.sizes and not has_growing_numbers(before.model, after.model):
             self._resize(before.model)
             self._sizes_suffice = True
@@ -566,17 +570,17 @@ class _Comparison:
 
     def _with_quick_verdicts(self, difference: BehaviorDifference) -> VersionChange:
         """The answer is known, so the time is short. The old version is asked only what the new one has decided."""
-        new = self._new.until(self._limit(_GLANCE_SECONDS, 1 / 2))
-        # In so short a time, the default engine would not get to its random runs.
-        refuted = self._check(new.with_options({"runs": _GLANCE_RUNS}), self._in_new, SIMULATE).refuted
-        after = self._check(new, self._in_new)
+        with part_of(self._deadline, 1 / 2, budgets.GLANCE_WORK) as part:
+            new = self._new.until(part)
+            # In so short a time, the default engine would not get to its random runs.
+            refuted = self._check(new.with_options({"runs": _GLANCE_RUNS}), self._in_new, SIMULATE).refuted
+            after = self._check(new, self._in_new)
         after = replace(after, verdicts=tuple(v if v.is_final else refuted.get(v.property, v) for v in after.verdicts))
         with self._in_old():
             names = [v.property for v in after.verdicts if v.is_final and v.property in self._old.selection.names]
         before = _unchecked(self._old)
         if names:
-            deadline = self._limit(_GLANCE_SECONDS / 2, 1)
-            before = self._check(self._old.for_properties(names).until(deadline), self._in_old)
+            before = self._check_within(self._old.for_properties(names), self._in_old, budgets.GLANCE_WORK / 2, share=1)
         return self._change(before, after, difference, is_exhaustive=False)
 
     @property
@@ -660,45 +664,29 @@ class _Comparison:
                     variant = variant_of(self._new.model).with_limits_of(variant_of(searched))
                     new = copy_model(self._new.model, sizes=size_overrides(searched), variant=variant)
                 self._compile(searched, new)
-            self._attempt(RuleComparison.prove, _PROOF_SECONDS)
+            self._attempt(RuleComparison.prove, budgets.EQUIVALENCE_WORK)
 
     def _compile(self, old: Model, new: Model) -> None:
         properties = (self._old.properties, self._new.properties)
         compare = partial(RuleComparison, old, new, self._visible, self._in_old, self._in_new, properties)
-        limit = self._processor_limit(_PROOF_SECONDS, 2 / 3)
         # If a version is invalid, the explorer says so. It also checks some models that do not compile in this way.
-        with suppress(GaveUp, ModelMistake, UsageError), interruptible(self._deadline), interruptible(limit):
+        with suppress(ModelMistake, UsageError), self._trying(budgets.EQUIVALENCE_WORK, share=2 / 3):
             self._rules = call_on_large_stack(compare)
 
-    def _attempt(self, method: Callable[[RuleComparison], None], seconds: float, share: float = 1 / 3) -> None:
+    def _attempt(
+        self, method: Callable[[RuleComparison], None], work: float = budgets.DISTINGUISHING_WORK, share: float = 1 / 3
+    ) -> None:
         if self._rules is None or self._found is not None or self._proof:
             return
-        with suppress(GaveUp), interruptible(self._deadline), interruptible(self._processor_limit(seconds, share)):
+        with self._trying(work, share):
             call_on_large_stack(partial(method, self._rules))
 
-    def _processor_limit(self, seconds: float, share: float) -> Deadline:
-        """Count processor time, so that a busy machine gets as far. The clock still stops a solver's own process."""
-        limit = self._limit(_SLOWDOWN * seconds, share)
-        if self._deadline.seconds is None:
-            end = time.process_time() + seconds
-            limit.is_needless = lambda: time.process_time() > end
-        return limit
-
-    def _time_for_zones(self, share: float) -> Deadline:
-        """A configuration of a suite has the time that ``check`` gives it."""
-        config = self._configuration
-        if config is None or config.engine != EXPLORER:
-            return self._limit(_PROOF_SECONDS, share)
-        return self._share(share) if config.seconds is None else self._limit(config.seconds, share)
-
-    def _share(self, share: float) -> Deadline:
-        """Return a share of the user's time limit, if there is one."""
-        remaining = self._deadline.remaining
-        return self._deadline if remaining is None else Deadline(share * remaining)
-
-    def _limit(self, seconds: float, share: float) -> Deadline:
-        remaining = 0 if self._deadline.is_interrupted else self._deadline.remaining
-        return Deadline(seconds if remaining is None else share * remaining)
+    @contextmanager
+    def _trying(self, work: float, share: float) -> Iterator[None]:
+        """End the block at its limit. It must record no proof before that is complete."""
+        whole = self._deadline
+        with suppress(GaveUp), interruptible(whole), part_of(whole, share, work) as part, interruptible(part):
+            yield
 
 
 def _unchecked(request: Request) -> Run:
