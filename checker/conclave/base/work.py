@@ -39,6 +39,8 @@ GRAPH_EDGE = Unit("edge of a state graph, for one property", 100)
 ZONE_COMPARISON = Unit("comparison of zones", 70)
 STORED_ZONE = Unit("stored zone", 18_000)
 ORDER_BIT = Unit("order bit of two times", 2_000_000)
+OPEN_BOUND = Unit("operation on a bound with open durations", 15)
+POLYTOPE_CORNER = Unit("corner of a polytope of settings, for one face", 1_500)
 RANDOM_STEP = Unit("step of a compiled random run", 1_000)
 INTERPRETED_STEP = Unit("step of the interpreter", 75_000)
 RECORDED_STEP = Unit("step whose lines are recorded", 1_000_000)
@@ -149,6 +151,10 @@ class Tally(Allowance):
 
     def __init__(self) -> None:
         super().__init__(inf)
+
+
+class Total(Tally):
+    """A tally that goes on counting while an inner one does."""
 
 
 _allowances: ContextVar[tuple[Allowance, ...]] = ContextVar("allowances", default=())
@@ -271,9 +277,10 @@ class WorkerMeter:
 
 @contextmanager
 def tallying(counter: Tally | None) -> Iterator[None]:
-    """Count the work of the block in this tally, or in none, in place of any other. The limits stay."""
+    """Count the work of the block in this tally, or in none, in place of any other but a ``Total``. Limits stay."""
     limits = tuple(allowance for allowance in _allowances.get() if not isinstance(allowance, Tally))
-    with _charging(limits if counter is None else (counter, *limits)):
+    totals = (allowance for allowance in _allowances.get() if isinstance(allowance, Total))
+    with _charging(limits if counter is None else (*totals, counter, *limits)):
         yield
 
 

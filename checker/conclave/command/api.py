@@ -206,7 +206,7 @@ def check_faults(
 
     model, properties, memory, threads, parameters: as for ``check``, which also raises the same exceptions.
     pairs: whether to try two faults at once, too.
-    seconds: the limit of all rows together; by default 60, or 300 with ``pairs``.
+    seconds: the limit of all rows together; by default, they share a budget of work.
 
     Example::
 
@@ -221,11 +221,11 @@ def check_faults(
     from conclave.language.parameter_text import parameters_from_keywords, parse_parameters
     from conclave.regression.faults.job import FaultTableQuestion
     from conclave.regression.faults.rows import FaultRow, FaultTable, Violation
-    from conclave.regression.faults.schedule import FaultSchedule, default_seconds
+    from conclave.regression.faults.schedule import FaultSchedule
     from conclave.semantics.native.kernels.load_kernels import load_kernels
     from conclave.semantics.requests.memory_limit import default_memory, parse_memory
 
-    deadline = Deadline(default_seconds(pairs) if seconds is None else seconds)
+    deadline = Deadline(seconds)
     with deadline.paused():
         name, cls = _resolve_model(model)
         if isinstance(model, Model):
@@ -239,7 +239,7 @@ def check_faults(
         names = (properties,) if isinstance(properties, str) else tuple(properties)
         max_bytes = default_memory() if memory is None else parse_memory(memory)
         question = FaultTableQuestion(cls, name, values, frozenset(parameters), names, wider=wider)
-        schedule = FaultSchedule(question, pairs, max_bytes, threads)
+        schedule = FaultSchedule(question, pairs, max_bytes, threads, counts_work=seconds is None)
         load_kernels()
 
     table = schedule.run(deadline)
@@ -263,7 +263,7 @@ def find_settings(
 
     model, memory: as for ``check``, which also raises the same exceptions.
     properties: one or more names; by default uniqueness, or else the invariants of the model.
-    seconds: the time limit; by default 60.
+    seconds: the time limit; by default, there is a budget of work.
     parameters: values, and a pair for each range. Without ranges, each duration gets one around its value.
 
     Example::
@@ -273,7 +273,7 @@ def find_settings(
     """
     from conclave.base.deadline import Deadline
     from conclave.base.errors import UsageError
-    from conclave.checking.settings.answer import DEFAULT_SECONDS, safe_settings
+    from conclave.checking.settings.answer import safe_settings
     from conclave.checking.settings.question import bind_in_box
     from conclave.checking.settings.ranges import split_keywords
     from conclave.command.plain_results import with_plain_strings
@@ -283,7 +283,7 @@ def find_settings(
     from conclave.semantics.requests.memory_limit import default_memory, parse_memory
     from conclave.semantics.requests.request import Request
 
-    deadline = Deadline(DEFAULT_SECONDS if seconds is None else seconds)
+    deadline = Deadline(seconds)
     name, cls = _resolve_model(model)
     if isinstance(model, Model):
         raise UsageError(f"{name} has its parameters already: give the class, and a range for each open parameter")
@@ -296,7 +296,8 @@ def find_settings(
     max_bytes = default_memory() if memory is None else parse_memory(memory)
     with deadline.paused():
         load_kernels()
-    result = safe_settings(Request(bind_in_box(cls, values, box), name, names, max_bytes, deadline), box)
+    request = Request(bind_in_box(cls, values, box), name, names, max_bytes, deadline)
+    result = safe_settings(request, box, counts_work=seconds is None)
     emit_warnings(result.warnings)
     return with_plain_strings(result, type(result))
 

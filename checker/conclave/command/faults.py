@@ -53,7 +53,7 @@ def add_to(commands: Subcommands) -> None:
         "--seconds",
         type=parse_seconds,
         metavar="S",
-        help="time limit of all rows together (default: 60; with --pairs, 300)",
+        help="time limit of all rows together (default: a budget of work, about a minute; with --pairs, five)",
     )
     command.add_argument("--memory", metavar="SIZE", help="memory limit, such as 2G (default: most of the free memory)")
     command.add_argument("--threads", type=int, metavar="K", help="cores that the rows share (default: all)")
@@ -72,10 +72,10 @@ def run(args: argparse.Namespace) -> int:
     from conclave.language.parameter_text import parse_parameters
     from conclave.loading.find_model import find_model
     from conclave.regression.faults.job import FaultTableQuestion
-    from conclave.regression.faults.schedule import FaultSchedule, default_seconds
+    from conclave.regression.faults.schedule import FaultSchedule
     from conclave.semantics.requests.memory_limit import default_memory, parse_memory
 
-    deadline = Deadline(default_seconds(args.pairs) if args.seconds is None else args.seconds)
+    deadline = Deadline(args.seconds)
     check_targets(args)
     _check_suite_target(args)
     memory = parse_memory(args.memory) if args.memory else default_memory()
@@ -94,7 +94,7 @@ def run(args: argparse.Namespace) -> int:
             records=args.suite is not None,
             wider=args.wider,
         )
-        schedule = FaultSchedule(question, args.pairs, memory, args.threads)
+        schedule = FaultSchedule(question, args.pairs, memory, args.threads, counts_work=args.seconds is None)
         load_kernels(quiet=args.json)
 
     if args.json:

@@ -32,7 +32,12 @@ def add_to(commands: Subcommands) -> None:
         metavar="NAME",
         help="a property that must hold (may be repeated; default: uniqueness, or else the model's invariants)",
     )
-    command.add_argument("--seconds", type=parse_seconds, metavar="S", help="time limit in seconds (default: 60)")
+    command.add_argument(
+        "--seconds",
+        type=parse_seconds,
+        metavar="S",
+        help="time limit in seconds (default: a budget of work, about a minute)",
+    )
     command.add_argument("--memory", metavar="SIZE", help="memory limit, such as 2G (default: most of the free memory)")
     command.add_argument("--require-proof", action="store_true", help="fail if a proof has limits (◐)")
     command.add_argument("--json", action="store_true", help="print the result as JSON")
@@ -42,7 +47,7 @@ def add_to(commands: Subcommands) -> None:
 
 
 def run(args: argparse.Namespace) -> int:
-    from conclave.checking.settings.answer import DEFAULT_SECONDS, safe_settings, with_grace
+    from conclave.checking.settings.answer import safe_settings, with_grace
     from conclave.checking.settings.question import bind_in_box
     from conclave.checking.settings.ranges import split_assignments
     from conclave.checking.settings.result import SafeSettings
@@ -52,7 +57,7 @@ def run(args: argparse.Namespace) -> int:
     from conclave.semantics.requests.memory_limit import default_memory, parse_memory
     from conclave.semantics.requests.request import Request
 
-    deadline = Deadline(DEFAULT_SECONDS if args.seconds is None else args.seconds)
+    deadline = Deadline(args.seconds)
     check_targets(args)
     memory = parse_memory(args.memory) if args.memory else default_memory()
     try:
@@ -75,7 +80,7 @@ def run(args: argparse.Namespace) -> int:
 
     with progress_display(quiet=args.json) as display:
         request = Request(bound, args.model, tuple(args.property), memory, deadline, on_progress=display.watch)
-        result = safe_settings(request, box, print_verdict)
+        result = safe_settings(request, box, print_verdict, counts_work=args.seconds is None)
 
     try:
         print_verdict(result)

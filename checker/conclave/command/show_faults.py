@@ -115,7 +115,7 @@ class FaultDisplay:
             advice = "check one row:"
             if table.interrupted:
                 advice = f"interrupted; {advice}"
-            elif self._deadline.is_over and not unknown.is_endless:
+            elif table.is_cut_short and not unknown.is_endless:
                 advice = f"give more with --seconds, or {advice}"
             lines.append(wrap_text(advice, f"{colorize('unknown', Outcome.UNKNOWN)}: "))
             lines.append(f"{' ' * _INDENT}{printable(unknown.command)}")

@@ -242,6 +242,13 @@ COMPARED_VERDICTS_WORK = 30.0
 GLANCE_WORK = 6.0
 """For the verdicts of the new version if a run has told the versions apart."""
 
+# ``conclave faults`` and ``conclave settings``, without ``--seconds``.
+
+FAULT_TABLE_WORK = 60.0
+FAULT_PAIRS_WORK = 300.0
+"""For all rows together."""
+SETTINGS_WORK = 60.0
+
 # Explanations.
 
 WHY_WORK = 2.0

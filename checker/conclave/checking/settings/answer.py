@@ -26,7 +26,8 @@ from conclave.base.numerals import plural
 from conclave.base.open_time import CannotOpen, value_at
 from conclave.base.stack import call_on_large_stack
 from conclave.base.text import Summarized, brief_of
-from conclave.checking.settings.question import SettingsQuestion, Unopened, invariants_of, open_question, share_of
+from conclave.base.work import Allowance, part_of, spending, unmetered
+from conclave.checking.settings.question import SettingsQuestion, Unopened, invariants_of, open_question
 from conclave.checking.settings.ranges import Box
 from conclave.checking.settings.replaying import Replay, ReplayingOracle
 from conclave.checking.settings.result import Bug, Clause, FailoverFormula, SafeSettings, conjuncts, shares_text
@@ -35,6 +36,7 @@ from conclave.checking.settings.sampling import OwnCallback, Sampling
 from conclave.checking.settings.scope import assumed_in_box, covered_runs, cutoffs_in_box, proviso_in_box
 from conclave.checking.settings.spot_checks import SpotChecks
 from conclave.checking.settings.standstills import faces_against_standstills, may_stop_anywhere, standstill_in_tiles
+from conclave.deciding import budgets
 from conclave.deciding.asking.memory_guard import within_memory
 from conclave.diagnosing.faults.untried import UntriedFaults, faults_to_add, untried_faults, untried_in
 from conclave.engines.settings.cover import Cover
@@ -56,11 +58,9 @@ from conclave.semantics.requests.property_selection import existing_properties
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome, Run
 
-DEFAULT_SECONDS = 60.0
-
 _REPORT_SECONDS = 0.5
 _SHARE_OF_COVER = 0.75
-"""Of the time. The rest is for the ordinary checks."""
+"""Of the time or work. The rest is for the ordinary checks."""
 _SHARE_OF_FAILOVER = 1 / 20
 _GRACE_SECONDS = 1.0
 """After the time limit or Ctrl-C. An ordinary check adds its own grace, and both together stay below 3 s."""
@@ -84,11 +84,17 @@ _REASONS_OF_COMPILING = {
 }
 
 
-def safe_settings(request: Request, box: Box, on_own: OwnCallback | None = None) -> SafeSettings:
+def safe_settings(
+    request: Request, box: Box, on_own: OwnCallback | None = None, counts_work: bool = False
+) -> SafeSettings:
     """Decide the invariants of a request for all settings in a box, or without one, around the model's own.
 
     If there is no formula, check samples. ``on_own`` then receives the verdict on the model's own setting at once.
+    counts_work: whether a budget of work takes the place of the request's deadline.
     """
+    if counts_work:
+        with spending(Allowance(budgets.SETTINGS_WORK)) as deadline:
+            return safe_settings(request.until(deadline), box, on_own)
 
     def report_own(result: SampledSettings) -> None:
         if on_own is not None:
@@ -118,7 +124,7 @@ def _with_unit[Settings: SafeSettings](result: Settings, request: Request) -> Se
 
 
 def _prepared(question: SettingsQuestion, deadline: Deadline) -> _Answer:
-    with question.request.deadline.paused(), deadline.paused():
+    with question.request.deadline.paused(), deadline.paused(), unmetered():
         settings_kernels()  # only the first use compiles them
     with _ending_at(deadline):
         return _Answer(question)
@@ -183,8 +189,7 @@ class _Answer:
         return replace(self._result, shares=self._stated_shares())
 
     def _search(self) -> None:
-        deadline = share_of(self._deadline, _SHARE_OF_COVER)
-        with suppress(OutOfTime), time_limit(deadline):
+        with suppress(OutOfTime), part_of(self._deadline, _SHARE_OF_COVER) as deadline, time_limit(deadline):
             self._cover.run(deadline, self._question.own)
         if self._cover.ending is Cause.INTERRUPT:
             raise Interrupted
@@ -364,8 +369,9 @@ class _Answer:
         parametric = self._oracle.parametric
         domain = parametric.domain
         longest = max(value_at(form, setting_of(corner)) for form in parametric.forms for corner in domain.corners)
-        deadline = share_of(self._deadline, _SHARE_OF_FAILOVER)
-        formula = longest_failover(self._oracle.for_failover(), domain, settings, _LONGEST_FAILOVER * longest, deadline)
+        highest = _LONGEST_FAILOVER * longest
+        with part_of(self._deadline, _SHARE_OF_FAILOVER) as deadline:
+            formula = longest_failover(self._oracle.for_failover(), domain, settings, highest, deadline)
         if deadline.is_interrupted:
             raise Interrupted
         return None if formula is None or formula.is_bounded else formula
@@ -373,6 +379,8 @@ class _Answer:
 
 def with_grace(deadline: Deadline) -> Deadline:
     """Return the deadline for work without which there is no result at all. All such work shares one grace."""
+    if not deadline.has_grace:
+        return deadline
     return Deadline(None if deadline.seconds is None else deadline.seconds + _GRACE_SECONDS, deadline.started)
 
 

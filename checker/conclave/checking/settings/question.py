@@ -12,7 +12,6 @@ from itertools import product
 from typing import Any
 
 from conclave.base.commands import command_line
-from conclave.base.deadline import Deadline
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.exact import as_fraction, exact
 from conclave.base.open_time import CannotOpen
@@ -73,12 +72,6 @@ class Unopened:
     axes: list[Axis]
     moved: tuple[str, ...]
     why: str
-
-
-def share_of(deadline: Deadline, share: float) -> Deadline:
-    """Return a deadline with a part of the remaining time."""
-    remaining = deadline.remaining
-    return Deadline(None if remaining is None else remaining * share)
 
 
 def bind_in_box(model: type[Model], values: Mapping[str, Any], box: Box) -> Model:

@@ -5,9 +5,10 @@ from contextlib import suppress
 from dataclasses import replace
 from typing import NamedTuple
 
-from conclave.base.deadline import Cause, Deadline, GaveUp, OutOfTime, check_deadlines, under_deadline
+from conclave.base.deadline import Cause, GaveUp, OutOfTime, check_deadlines, under_deadline
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.exact import as_fraction, exact
+from conclave.base.work import Allowance, spending
 from conclave.checking.settings.opening import reduced_space, with_room
 from conclave.checking.settings.question import SettingsQuestion
 from conclave.engines.search.restored_runs import FullLink
@@ -31,8 +32,8 @@ from conclave.semantics.results.scope_text import Extent, Method
 from conclave.semantics.results.verdict import Outcome, Verdict, VerdictBuilder
 from conclave.semantics.traces.trace import Trace
 
-_PLAIN_SECONDS = 1.0
-"""The proofs of the reductions take about so long, so a search gets them after this time."""
+_PLAIN_WORK = 1.0
+"""The proofs of the reductions take about so much, so a search gets them after this work."""
 _PLAIN_ZONES = 100_000
 """Likewise for the zones of all proofs together."""
 
@@ -108,7 +109,7 @@ class ReplayingOracle:
 
     def _search(self, point: Point, domain: Polytope) -> Part | None:
         if not self._is_reduced and self._zones < _PLAIN_ZONES:
-            with suppress(OutOfTime), under_deadline(Deadline(_PLAIN_SECONDS)):
+            with suppress(OutOfTime), spending(Allowance(_PLAIN_WORK)) as end, under_deadline(end):
                 return self._oracle.decide(point, domain)
             check_deadlines()
         if not self._is_reduced:

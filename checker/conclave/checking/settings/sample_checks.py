@@ -7,11 +7,13 @@ from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from fractions import Fraction
 from functools import partial
+from math import inf
 
 from conclave.base.channel import Channel
 from conclave.base.cores import usable_cores
 from conclave.base.deadline import Cause, Deadline, GaveUp, without_deadlines
 from conclave.base.errors import ModelMistake, UsageError
+from conclave.base.work import Allowance, remaining_work, spending, unmetered
 from conclave.base.worker import Worker, wait_for_message
 from conclave.checking.run_engine import run_engine
 from conclave.checking.settings.scope import covered_runs
@@ -36,7 +38,7 @@ Setting = tuple[Fraction, ...]
 
 _MIN_WORKER_BYTES = 512 << 20
 _SHARE_OF_RUNS = 1 / 12
-"""Of the whole time, for one setting that only random runs can check. They would never end by themselves."""
+"""Of the whole time or work, for one setting that only random runs can check. They would never end by themselves."""
 _MAX_RUN_SECONDS = 20.0
 
 
@@ -49,6 +51,7 @@ class SettingResult:
     failure: a violation or a model error, which ``unpack_failure`` turns into its verdict.
     is_unrefuted: it is unknown, since only random runs can check it, and these have found nothing.
     refusal: why Conclave cannot check this setting.
+    cost: the nominal seconds of the check if it had a budget of work, and else its time.
     """
 
     outcome: Outcome
@@ -63,7 +66,7 @@ class SettingResult:
     assumptions: tuple[str, ...] = ()
     warnings: tuple[ModelWarning, ...] = ()
     refusal: UsageError | ModelMistake | None = None
-    seconds: float = 0.0
+    cost: float = 0.0
     proviso: str = ""
     is_unrefuted: bool = False
 
@@ -77,6 +80,8 @@ class SampleChecks:
         share = request.with_resources(memory=request.memory // self.capacity, threads=1, has_company=True)
         self._request = share.with_policy(may_use_hulls=True).silent()
         self._model_at = model_at
+        self.budget = remaining_work()
+        """The work for all settings, which is infinite under a time limit."""
         self._idle: list[Worker] = []
         self._busy: dict[Setting, tuple[Worker, Deadline]] = {}
 
@@ -91,25 +96,25 @@ class SampleChecks:
     def running(self) -> list[Setting]:
         return [*self._busy]
 
-    def start(self, settings: Sequence[Setting]) -> None:
-        """Start the first of the settings, as far as there are free cores."""
+    def start(self, settings: Sequence[Setting], patience: float | None) -> None:
+        """Start the first of the settings, as far as there are free cores. ``patience`` limits the cost of each."""
         for setting in settings:
             if setting not in self._busy and len(self._busy) < self.capacity:
                 worker = self._idle.pop() if self._idle else Worker("the check of a setting", self._serve)
                 self._busy[setting] = worker, Deadline()
-                worker.send(setting)
+                worker.send((setting, patience))
 
     def wait(self, patience: float | None) -> None:
         """Wait until a check has ended, or has taken longer than ``patience``, or it is time to poll the deadlines."""
         wait_for_message(worker for worker, _ in self._busy.values())
         for setting, (worker, clock) in [*self._busy.items()]:
             finding = next(self._messages(worker), None)
-            if finding is None and patience is not None and clock.elapsed > patience:
+            if finding is None and self.budget == inf and patience is not None and clock.elapsed > patience:
                 worker.stop()
                 reason = f"out of time after {clock.elapsed:.0f} s; give more --seconds, or a narrower range"
                 finding = SettingResult(Outcome.UNKNOWN, reason, Cause.TIME)
             if finding is not None:
-                self.findings[setting] = replace(finding, seconds=clock.elapsed)
+                self.findings[setting] = replace(finding, cost=clock.elapsed) if self.budget == inf else finding
                 del self._busy[setting]
                 self._idle += [] if worker.is_finished else [worker]
 
@@ -122,18 +127,32 @@ class SampleChecks:
             yield SettingResult(Outcome.UNKNOWN, " ".join(str(refusal).split()), Cause.UNSUPPORTED, refusal=refusal)
 
     def _serve(self, channel: Channel) -> None:
-        with without_deadlines():
+        with without_deadlines(), unmetered():
             while True:
-                request = self._request.about(self._model_at(channel.receive())).until(Deadline())
-                request = request.until(self._limit_of(request))
-                result = run_engine(request, AUTO)
-                channel.send(_finding_of(without_new_proofs(result, with_idle_parameters(result))))
+                setting, patience = channel.receive()
+                request = self._request.about(self._model_at(setting)).until(Deadline())
+                if self.budget == inf:
+                    channel.send(_check(request.until(self._limit_of(request))))
+                else:
+                    channel.send(self._check_within(request, patience or self.budget))
+
+    def _check_within(self, request: Request, work: float) -> SettingResult:
+        has_only_runs = Checker.of(request.model).has_only_runs()
+        allowance = Allowance(self.budget * _SHARE_OF_RUNS if has_only_runs else work)
+        with spending(allowance) as deadline:
+            finding = _check(request.until(deadline))
+        return replace(finding, cost=allowance.seconds if finding.is_unrefuted else allowance.spent)
 
     def _limit_of(self, request: Request) -> Deadline:
         seconds = self._request.deadline.seconds
         if seconds is None or not Checker.of(request.model).has_only_runs():
             return Deadline()
         return Deadline(min(seconds * _SHARE_OF_RUNS, _MAX_RUN_SECONDS))
+
+
+def _check(request: Request) -> SettingResult:
+    result = run_engine(request, AUTO)
+    return _finding_of(without_new_proofs(result, with_idle_parameters(result)))
 
 
 def _finding_of(result: Run) -> SettingResult:

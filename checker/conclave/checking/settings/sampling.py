@@ -7,6 +7,7 @@ the findings so far. So the result can be read off at any moment, and does not d
 from collections.abc import Callable, Iterator, Sequence
 from fractions import Fraction
 from functools import cache, partial
+from math import inf
 
 from conclave.base.deadline import ENDINGS, Cause, check_deadlines, interruptible
 from conclave.base.errors import ModelMistake, UsageError
@@ -33,7 +34,7 @@ OwnCallback = Callable[[SampledSettings], None]
 
 _SHARE_OF_A_SAMPLE = 1 / 4
 _TIMES_THE_OWN = 3
-"""A sample may take that part of the time, or this many times as long as the user's own setting."""
+"""A sample may take that part of the time or work, or this many times as much as the user's own setting."""
 _LACKS = (Cause.TIME, Cause.MEMORY, Cause.DISK)
 _ENDINGS = {Cause.TIME: "out of time; give more --seconds, or fewer ranges", Cause.INTERRUPT: "interrupted"}
 
@@ -69,6 +70,8 @@ class Sampling:
                 if self._on_own is not None:
                     self._on_own(self._result([]))
                 self._check_until(lambda: not self._wanted())
+                if any(self._walk(k, bisection)[0] is not None for k, bisection in self._bisections):
+                    return self._result(self._bisections, Cause.TIME, _ENDINGS[Cause.TIME])
         except ENDINGS as problem:
             cause = deadline.cause_of(problem)
             return self._result(self._bisections, cause, _ENDINGS.get(cause, str(problem)))
@@ -80,9 +83,9 @@ class Sampling:
         checks = self._checks
         while not is_done():
             check_deadlines()
-            checks.start(self._wanted())
+            checks.start(self._wanted(), self._patience())
             if len(checks.running) < checks.capacity:
-                checks.start([*self._likely_next()])
+                checks.start([*self._likely_next()], self._patience())
             known = len(checks.findings)
             while len(checks.findings) == known:
                 self._report_progress()
@@ -90,9 +93,18 @@ class Sampling:
                 check_deadlines()
 
     def _wanted(self) -> list[Setting]:
-        walks = ((k, bisection.walk(partial(self._mark, k))) for k, bisection in self._bisections)
-        settings = [self._own, *(self._setting(k, walk.wanted) for k, walk in walks if walk.wanted is not None)]
+        """The unfinished bisections share the work that the others have left. Samples on suspicion cost nothing."""
+        walks = [self._walk(k, bisection) for k, bisection in self._bisections]
+        left = self._checks.budget - sum(cost for wanted, cost in walks if wanted is None)
+        unfinished = [(wanted, cost) for wanted, cost in walks if wanted is not None]
+        settings = [self._own, *(wanted for wanted, cost in unfinished if cost * len(unfinished) < left)]
         return [setting for setting in settings if setting not in self._checks.findings]
+
+    def _walk(self, k: int, bisection: Bisection) -> tuple[Setting | None, float]:
+        """Return the setting that a bisection needs next, and the cost of its samples so far."""
+        walk = bisection.walk(partial(self._mark, k))
+        found = (self._checks.findings.get(self._setting(k, steps)) for steps in walk.marks if steps != bisection.start)
+        return None if walk.wanted is None else self._setting(k, walk.wanted), sum(one.cost for one in found if one)
 
     def _likely_next(self) -> Iterator[Setting]:
         """Yield what is wanted if the running checks agree with the own setting. Else it lies beyond the border."""
@@ -128,10 +140,10 @@ class Sampling:
 
     def _patience(self) -> float | None:
         own = self._checks.findings.get(self._own)
-        seconds = self._request.deadline.seconds
-        if own is None or seconds is None:
+        limit = self._checks.budget if self._checks.budget < inf else self._request.deadline.seconds
+        if own is None or limit is None:
             return None
-        return max(seconds * _SHARE_OF_A_SAMPLE, own.seconds * _TIMES_THE_OWN)
+        return max(limit * _SHARE_OF_A_SAMPLE, own.cost * _TIMES_THE_OWN)
 
     def _model_at(self, setting: Setting) -> Model:
         model = self._request.model

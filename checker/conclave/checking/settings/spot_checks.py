@@ -10,9 +10,10 @@ from itertools import product
 from conclave.base.deadline import Cause, Deadline, GaveUp, Interrupted, under_deadline
 from conclave.base.errors import InternalError
 from conclave.base.exact import as_fraction
+from conclave.base.work import part_of
 from conclave.checking.dispatch import dispatch
 from conclave.checking.run_engine import run_engine
-from conclave.checking.settings.question import SettingsQuestion, share_of
+from conclave.checking.settings.question import SettingsQuestion
 from conclave.checking.settings.replaying import Replay
 from conclave.deciding.asking.follow_up import Ask
 from conclave.deciding.asking.search import search
@@ -31,7 +32,7 @@ from conclave.semantics.results.verdict import Outcome, Run, Verdict
 
 _SHARE_OF_EXACT_FAILOVER = 1 / 3
 _SHARE_OF_BOUND = 1 / 30
-"""Of the remaining time, for the check of a time without a leader."""
+"""Of the remaining time or work, for the check of a time without a leader."""
 _SHARE_BEYOND_LIMITS = 1 / 10
 
 
@@ -77,12 +78,11 @@ class SpotChecks:
         request = (
             question.request.about(copy_model(question.request.model, parameters=values))
             .with_question(is_single=True)
-            .until(share_of(self._deadline, _SHARE_BEYOND_LIMITS))
             .with_listener(on_progress=None)
         )
-        is_violated = any(
-            verdict.outcome is Outcome.VIOLATED for verdict in _checked(run_engine, request, AUTO).verdicts
-        )
+        with part_of(self._deadline, _SHARE_BEYOND_LIMITS) as part:
+            result = _checked(run_engine, request.until(part), AUTO)
+        is_violated = any(verdict.outcome is Outcome.VIOLATED for verdict in result.verdicts)
         return question.commands.at(values, request.properties) if is_violated else None
 
     def confirm_failover(self, formula: Failover, region: Condition, typical: Setting) -> Failover | None:
@@ -101,8 +101,8 @@ class SpotChecks:
         Ticks may not attain a supremum of dense time. A time that leaves out ties is another figure.
         """
         request = self._request_at(setting)
-        deadline = share_of(request.deadline, _SHARE_OF_EXACT_FAILOVER if formula.is_exact else _SHARE_OF_BOUND)
-        measured = _checked(_search, request.for_properties(("recovery",)).until(deadline)).failover
+        with part_of(request.deadline, _SHARE_OF_EXACT_FAILOVER if formula.is_exact else _SHARE_OF_BOUND) as deadline:
+            measured = _checked(_search, request.for_properties(("recovery",)).until(deadline)).failover
         if measured is None or measured.time is None or measured.excludes_ties:
             return None
         excess = as_fraction(measured.time) - formula.at(setting)

@@ -5,8 +5,8 @@ the oracle. It then subtracts the part from the piece. Floats only rank pieces a
 """
 
 import heapq
-from collections.abc import Iterable, Iterator, Sequence
-from contextlib import contextmanager
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from contextlib import AbstractContextManager, contextmanager, nullcontext
 from dataclasses import replace
 from functools import cached_property
 from itertools import count, product
@@ -19,6 +19,7 @@ from numpy.typing import NDArray
 from conclave.base.deadline import Cause, Deadline, GaveUp, OutOfTime, check_deadlines, interruptible, under_deadline
 from conclave.base.errors import InternalError
 from conclave.base.thresholds import threshold
+from conclave.base.work import Allowance, remaining_work, spending
 from conclave.engines.settings.confirmation import Region, existing_point
 from conclave.engines.settings.formula import Condition, Cube, complexity, separate, split
 from conclave.engines.settings.oracle import Kind, Oracle, Part
@@ -50,6 +51,10 @@ def extended(region: Polytope, domain: Polytope, axis: int, sign: int) -> Polyto
     return swept
 
 
+def _endless_turn() -> AbstractContextManager[Deadline]:
+    return nullcontext(Deadline())
+
+
 class Cover:
     """The parts that are decided so far. ``leanings`` say towards which end of each range to choose settings."""
 
@@ -73,7 +78,8 @@ class Cover:
         self._random = Random(0)
         self._rows: NDArray[np.float64] = np.zeros((0, len(domain.axes) + 1))
         self._part_of_row: NDArray[np.int64] = np.zeros(0, np.int64)
-        self._seconds_of_a_search: float | None = None
+        self._turn: Callable[[], AbstractContextManager[Deadline]] = _endless_turn
+        """Limits one search."""
         widths = [high - low for low, high in map(domain.span, domain.axes) if low < high]
         self._denominator = 1 << ceil(_PRECISION / min(widths, default=1)).bit_length()
 
@@ -108,18 +114,21 @@ class Cover:
 
     def run(self, deadline: Deadline, start: Setting | None = None) -> None:
         """Cover the domain, beginning at ``start``. Return early if the time ends or the user interrupts."""
+        work = remaining_work()
         with self.until(deadline):
             if start is not None and point_of(start) in self.domain and point_of(start) in self.lattice:
                 self.start = point_of(start)
                 self.decide(self.start)
-            if deadline.seconds is not None:
-                self._seconds_of_a_search = deadline.seconds * _SHARE_OF_ONE_SEARCH
+            if work < inf:
+                self._turn = lambda: spending(Allowance(work * _SHARE_OF_ONE_SEARCH))
+            elif (seconds := deadline.seconds) is not None:
+                self._turn = lambda: nullcontext(Deadline(seconds * _SHARE_OF_ONE_SEARCH))
             max_runs = threshold(_RUNS_BEFORE_A_CONJECTURE, low=2)
             pieces = self.fill([self.domain], max_runs=max_runs)
             if len(self.of_kind(Kind.UNSAFE)) >= max_runs:
                 pieces = self._fill_safe_side(pieces)
             pieces = self.fill(pieces)
-            self._seconds_of_a_search = None
+            self._turn = _endless_turn
             self.is_complete = not self.fill(pieces)
 
     @contextmanager
@@ -218,14 +227,14 @@ class Cover:
 
     def decide(self, point: Point) -> Part | None:
         """Ask the oracle, and record its answer."""
-        turn = Deadline(self._seconds_of_a_search)
-        try:
-            with under_deadline(turn):
-                part = self.oracle.decide(point, self.domain)
-        except OutOfTime:
-            if not turn.is_over:
-                raise
-            return None
+        with self._turn() as turn:
+            try:
+                with under_deadline(turn):
+                    part = self.oracle.decide(point, self.domain)
+            except OutOfTime:
+                if not turn.is_over:
+                    raise
+                return None
         if part is None:
             return None
         if point not in part.region:

@@ -13,6 +13,7 @@ from typing import NamedTuple
 from conclave.base.deadline import Cause, Deadline
 from conclave.base.form_text import form_text
 from conclave.base.open_time import LinearForm, difference, value_at
+from conclave.base.work import part_of
 from conclave.engines.settings.confirmation import in_any, in_none
 from conclave.engines.settings.cover import Cover, extended
 from conclave.engines.settings.formula import Condition, Cube, complexity, separate
@@ -90,11 +91,10 @@ def longest_failover(
     )
     if not search.pieces:
         return None
-    remaining = deadline.remaining
     cover = search.cover
     best = None
     with cover.until(deadline):
-        with cover.until(Deadline(None if remaining is None else remaining * 2 / 3)):
+        with part_of(deadline, 2 / 3) as part, cover.until(part):
             best = search.exact(_FIRST_RUNS)
         if best or cover.ending is Cause.INTERRUPT:
             return best

@@ -13,6 +13,8 @@ from math import gcd, lcm
 from operator import and_, mul
 from typing import NamedTuple
 
+from conclave.base.work import POLYTOPE_CORNER, spend
+
 Form = tuple[int, ...]
 """A constant, and then a factor for each parameter."""
 Point = tuple[int, ...]
@@ -103,6 +105,7 @@ class Polytope:
         return min(values), max(values)
 
     def _values(self, form: Form) -> list[int]:
+        spend(POLYTOPE_CORNER, len(self.corners))
         return [sum(map(mul, form, corner)) for corner in self.corners]
 
     def _admits(self, values: list[int], is_strict: bool) -> bool:

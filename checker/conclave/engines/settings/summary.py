@@ -5,6 +5,7 @@ from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 
 from conclave.base.deadline import Deadline, OutOfTime, under_deadline
+from conclave.base.work import Allowance, remaining_work, spending
 from conclave.engines.settings.confirmation import in_any, in_none
 from conclave.engines.settings.cover import NOT_SAFE, Cover
 from conclave.engines.settings.formula import Condition, Cube, complexity, fewest_faces, is_covered
@@ -14,7 +15,7 @@ _MAX_CUBES = 3
 _MIN_GAIN = 0.05
 """The share of the decided settings that a further cube must add."""
 _MAX_FACES = 10
-_SECONDS_TO_SIMPLIFY = 2
+_WORK_TO_SIMPLIFY = 2.0
 _SHARE_TO_SIMPLIFY = 1 / 10
 """For each of three attempts, so that most of the time remains for confirming the result."""
 
@@ -34,7 +35,6 @@ def summarize(cover: Cover, seconds: float | None = None) -> Summary:
 
     seconds: the time that is left. Only a part of it goes into making those subsets larger.
     """
-    patience = _SECONDS_TO_SIMPLIFY if seconds is None else min(_SECONDS_TO_SIMPLIFY, seconds * _SHARE_TO_SIMPLIFY)
     tiles = cover.cubes_of(Kind.SAFE)
     runs = cover.cubes_of(Kind.UNSAFE)
     domain = cover.region()
@@ -43,21 +43,28 @@ def summarize(cover: Cover, seconds: float | None = None) -> Summary:
         safe = cover.separating_condition(Kind.UNSAFE)
         unsafe = safe.excluded
     else:
-        safe = _sufficient_condition(cover, patience)
-        unsafe = tuple(_large_cubes(cover, Kind.UNSAFE, patience))
+        safe = _sufficient_condition(cover, seconds)
+        unsafe = tuple(_large_cubes(cover, Kind.UNSAFE, seconds))
     safe = Condition.outside(map(cover.lattice.with_round_numbers, safe.excluded))
     unsafe = tuple(map(cover.lattice.with_round_numbers, unsafe))
     domain.confirm(safe, unsafe, tiles, runs)
     return Summary(safe, unsafe, is_exact)
 
 
-@contextmanager
-def _optional(deadline: Deadline) -> Iterator[None]:
-    with suppress(OutOfTime), under_deadline(deadline):
-        yield
+class _Patience:
+    """The limit of one attempt to simplify, which may have several blocks. ``seconds`` is the time that is left."""
+
+    def __init__(self, seconds: float | None) -> None:
+        self._allowance = Allowance(min(_WORK_TO_SIMPLIFY, remaining_work() * _SHARE_TO_SIMPLIFY))
+        self._clock = Deadline(None if seconds is None else seconds * _SHARE_TO_SIMPLIFY)
+
+    @contextmanager
+    def optional(self) -> Iterator[None]:
+        with suppress(OutOfTime), spending(self._allowance, self._clock.remaining) as end, under_deadline(end):
+            yield
 
 
-def _sufficient_condition(cover: Cover, patience: float) -> Condition:
+def _sufficient_condition(cover: Cover, seconds: float | None) -> Condition:
     """Return a short condition within the tiles. Prefer one that the first setting meets, and then a weak one."""
     if not cover.of_kind(Kind.SAFE):
         return Condition.outside([()])
@@ -75,8 +82,8 @@ def _sufficient_condition(cover: Cover, patience: float) -> Condition:
     if known and is_short(known):
         return known
 
-    proved = [Condition.inside(cube) for cube in _large_cubes(cover, Kind.SAFE, patience)]
-    with _optional(Deadline(patience)):
+    proved = [Condition.inside(cube) for cube in _large_cubes(cover, Kind.SAFE, seconds)]
+    with _Patience(seconds).optional():
         conjecture = cover.separating_condition(*NOT_SAFE)
         unproved = cover.region(in_none(cover.cubes_of(Kind.SAFE)))
         if is_short(conjecture) and unproved.excludes(in_none(conjecture.excluded)):
@@ -84,7 +91,7 @@ def _sufficient_condition(cover: Cover, patience: float) -> Condition:
     return max(proved, key=merit)
 
 
-def _large_cubes(cover: Cover, kind: Kind, patience: float) -> list[Cube]:
+def _large_cubes(cover: Cover, kind: Kind, seconds: float | None) -> list[Cube]:
     """Return a few cubes within the parts of one kind: around the first setting, and around the largest parts."""
     parts = cover.of_kind(kind)
     if not parts:
@@ -114,13 +121,13 @@ def _large_cubes(cover: Cover, kind: Kind, patience: float) -> list[Cube]:
         has_start = cover.start is not None and cover.start in part.region
         return has_start and not cubes, gain(cover.cubes[part])
 
-    deadline = Deadline(patience)
+    patience = _Patience(seconds)
     for _ in range(_MAX_CUBES):
         seed = max(parts, key=urgency)
         if is_covered(seed.region, cubes):
             break
         choices = [cover.cubes[seed]]
-        with _optional(deadline):
+        with patience.optional():
             for order in (cover.cubes[seed], faces, weakest_first):
                 choices.append(fewest_faces(list(filter(seed.region.implies, order)), is_decided))
         best = max(choices, key=gain_for_length)

@@ -17,6 +17,7 @@ from numpy.typing import NDArray
 
 from conclave.base.deadline import check_deadlines
 from conclave.base.thresholds import threshold
+from conclave.base.work import OPEN_BOUND, spend
 from conclave.engines.liveness.graph.csr import Int64Array
 from conclave.engines.search.memory.allocation import reserve
 from conclave.engines.settings.kernels_automaton import (
@@ -178,7 +179,9 @@ class ZoneOracle:
         """Call a kernel in slices, and return whether it has finished within ``max_work``."""
         goes_on = True
         while goes_on and self._search.work < max_work:
+            before = self._search.work
             goes_on = bool(kernel(fields, threshold(_SLICE, low=100)))
+            spend(OPEN_BOUND, self._search.work - before)
             self._check_limits()
         return not goes_on
 

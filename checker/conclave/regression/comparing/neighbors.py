@@ -37,6 +37,7 @@ Parameters = Sequence[str] | Mapping[str, Any]
 
 _AMOUNTS_OF_TIME = ("drift", SKEW, START_WITHIN)
 _FEWEST_NODES = 2
+_MAX_LISTED = 7
 _PURPOSE = "the search of a further configuration"
 
 
@@ -103,7 +104,14 @@ def describe_searches(findings: Sequence[NeighborResult]) -> list[str]:
         ],
         "not searched:": [one for one in quiet if one.new is None],
     }
-    return [f"{words} {'; '.join(str(one.neighbor) for one in group)}" for words, group in groups.items() if group]
+    return [f"{words} {_listed(group)}" for words, group in groups.items() if group]
+
+
+def _listed(findings: Sequence[NeighborResult]) -> str:
+    names = [str(one.neighbor) for one in findings]
+    if len(names) > _MAX_LISTED + 1:
+        names[_MAX_LISTED:] = [f"and {len(names) - _MAX_LISTED} more"]
+    return "; ".join(names)
 
 
 def counts_of(model: Model) -> dict[str, int]:

@@ -11,10 +11,12 @@ from typing import Any
 
 from conclave.base.channel import Channel
 from conclave.base.commands import command_line
-from conclave.base.deadline import POLL_SECONDS, Cause, Deadline, without_deadlines
+from conclave.base.deadline import POLL_SECONDS, Cause, Deadline, on_each_poll, without_deadlines
 from conclave.base.errors import NoEffect
 from conclave.base.numerals import plural
 from conclave.base.scheduler import FIRST_TURN_SECONDS
+from conclave.base.stack import call_on_large_stack
+from conclave.base.work import Total, tallying
 from conclave.checking.engine import engines
 from conclave.checking.run_engine import run_engine
 from conclave.deciding.asking.unknown import all_unknown
@@ -56,6 +58,7 @@ _FIRST_DEPTH = 50
 
 Each look replays a long run, and only explains an unknown. Earlier, it might take a bounded number for a growing one.
 """
+_WORK_BETWEEN_MESSAGES = 0.05
 _UNFINISHED = Stop(Cause.NOT_NEEDED, "the check of this row ended before this was decided")
 
 
@@ -153,7 +156,10 @@ def import_engines() -> None:
 
 
 class RowCheck:
-    """The work of one engine on one row. It sends each ``Report`` through the channel."""
+    """The work of one engine on one row. Through the channel, it sends each ``Report``, and its work as numbers.
+
+    Each number gives the nominal seconds since the last one.
+    """
 
     def __init__(self, question: FaultTableQuestion, fault: Fault, engine: str, channel: Channel) -> None:
         self._question = question
@@ -161,6 +167,9 @@ class RowCheck:
         self._engine = engine
         self._channel = channel
         self._reported_at = 0.0
+        self._total = Total()
+        self._work_of_runs = 0.0
+        self._sent_work = 0.0
         self._covered = ""
         self._runs = 0
         self._next_depth = _FIRST_DEPTH
@@ -169,14 +178,24 @@ class RowCheck:
         self._has_news = False
 
     def run(self, memory: int, threads: int, has_passed_plain_run: bool = False) -> None:
+        def check() -> Report:
+            with without_deadlines(), tallying(self._total), on_each_poll(self._send_work):
+                return self._check(memory, threads, has_passed_plain_run)
+
         try:
-            with without_deadlines():
-                report = self._check(memory, threads, has_passed_plain_run)
+            report = call_on_large_stack(check)
         except NoEffect as refusal:
             if refusal.parameter not in self._fault.values:
                 raise
             report = Report(no_effect=refusal.reason)
+        self._send_work(least=0)
         self._channel.send(replace(report, is_last=True))
+
+    def _send_work(self, least: float = _WORK_BETWEEN_MESSAGES) -> None:
+        work = max(self._total.spent, self._work_of_runs)
+        if work - self._sent_work > least:
+            self._channel.send(work - self._sent_work)
+            self._sent_work = work
 
     def _check(self, memory: int, threads: int, has_passed_plain_run: bool) -> Report:
         question = self._question
@@ -247,6 +266,8 @@ class RowCheck:
         self._has_news = True
 
     def _on_progress(self, progress: Progress) -> None:
+        self._work_of_runs = max(self._work_of_runs, progress.work_of_runs)
+        self._send_work()
         if progress.runs:
             self._runs = progress.runs
             self._covered = f"{plural(progress.runs, 'random run')} of {plural(progress.transitions, 'step')} in all"
@@ -258,7 +279,7 @@ class RowCheck:
 
         # A search that ends in its first turn sends only its final row.
         now = self._request.deadline.elapsed
-        has_row = self._has_news and (now > FIRST_TURN_SECONDS or self._engine == SIMULATE)
+        has_row = self._has_news and (max(now, self._sent_work) > FIRST_TURN_SECONDS or self._engine == SIMULATE)
         if has_row or now - self._reported_at >= POLL_SECONDS:
             row = self._row_so_far() if has_row else None
             idle = Advisor.of(self._request.model).idle_faults()

@@ -252,6 +252,8 @@ class FaultTable:
     warnings: tuple[ModelWarning, ...]
     seconds: float
     interrupted: bool
+    is_cut_short: bool = False
+    """Whether the table has ended before its jobs did."""
 
     def row(self, fault: str) -> FaultRow:
         """Return the row of a fault, such as ``"pause"``; raise ``KeyError`` if there is none."""

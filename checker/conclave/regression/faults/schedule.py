@@ -20,12 +20,14 @@ from conclave.base.extras import extra
 from conclave.base.scheduler import FIRST_TURN_SECONDS, Scheduler
 from conclave.base.worker import Worker, wait_for_message
 from conclave.checking.isolated_failover import isolated_failover
+from conclave.deciding import budgets
 from conclave.diagnosing.faults import faults
 from conclave.language.parameter_text import instantiate
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.units import time_unit_of
 from conclave.regression.faults.job import FaultTableQuestion, Report, RowCheck, import_engines
 from conclave.regression.faults.plan import FaultPlan
+from conclave.regression.faults.quotas import quotas
 from conclave.regression.faults.rows import FaultRow, FaultTable
 from conclave.regression.faults.table import build_table, final_row
 from conclave.regression.faults.trial import Job, RowState, RowTrial
@@ -42,16 +44,15 @@ _MIN_JOB_BYTES = 512 << 20
 _PROVING_PART = 0.3
 """After this part of the time, the proofs of a program wait for the sweeps. With more, some rows get no sweep."""
 _FIRST_PROOF_PART = 0.25
-"""The search without faults has this part of the time all the same. With less, it is cut off, and no row is proved."""
+"""The search without faults has this part of the limit all the same. With less, it is cut off, and no row is proved."""
 _STARTING_PART = 0.5
 """Every row should begin within this part of the time. With more, slow start-ups leave the last rows no time."""
 
+_LEAST_WORK = 1e-6
+"""A quota must exceed the work of a job by more than a rounding error."""
+
 _VIOLATION_WAIT_SECONDS = 10.0
 """A violated row waits so long for the rows above it, which may take all the time, and then is shown out of turn."""
-
-
-def default_seconds(pairs: bool) -> float:
-    return 300.0 if pairs else 60.0
 
 
 def without_long_starts(ready: dict[Job, RowTrial], cores: int, seconds: float) -> dict[Job, RowTrial]:
@@ -69,14 +70,22 @@ def without_long_starts(ready: dict[Job, RowTrial], cores: int, seconds: float) 
 
 
 class FaultSchedule:
-    """One table of faults. Raise ``UsageError`` or ``ModelMistake`` if the model cannot be checked at all."""
+    """One table of faults. Raise ``UsageError`` or ``ModelMistake`` if the model cannot be checked at all.
 
-    def __init__(self, question: FaultTableQuestion, pairs: bool, memory: int, threads: int | None) -> None:
+    counts_work: whether a budget of work limits the table, since the user has given no time limit.
+    """
+
+    def __init__(
+        self, question: FaultTableQuestion, pairs: bool, memory: int, threads: int | None, counts_work: bool
+    ) -> None:
         if threads is not None and not (isinstance(threads, int) and threads >= 1):
             raise UsageError(f"--threads takes a number of at least 1, not {threads!r}")
         self._question = question
         self._cores = threads or usable_cores()
         self._memory = memory
+        self._budget = None
+        if counts_work:
+            self._budget = budgets.FAULT_PAIRS_WORK if pairs else budgets.FAULT_TABLE_WORK
         self._max_processes = max(self._cores, memory // _MIN_JOB_BYTES)
 
         self.plan = FaultPlan(question, pairs)
@@ -93,33 +102,39 @@ class FaultSchedule:
         on_row: Callable[[FaultRow], None] = lambda row: None,
         on_status: Callable[[int, int], None] = lambda done, total: None,
     ) -> FaultTable:
-        """Check the rows until all are decided, the time is up, or the user interrupts.
+        """Check the rows until all are decided, the time or the work is spent, or the user interrupts.
 
         on_row: receives the final rows in the order of the table, but no violation waits long for its turn.
         on_status: receives the numbers of final rows and of all rows, several times a second.
         """
         self._on_row = on_row
+        is_cut_short = True
         try:
             with suppress(GaveUp), interruptible(deadline), Rebinder.of(self.plan.model).preloaded():
                 while self.plan.open_trials():
                     check_deadlines()
-                    self._give_turns(deadline)
+                    if not self._give_turns(deadline):
+                        break
                     self._listen()
                     self._show_rows()
                     tried = self.plan.wanted_trials()
                     on_status(sum(trial.is_final for trial in tried), len(tried))
+                else:
+                    is_cut_short = False
         finally:
             for trial in self.plan.trials:
                 trial.end()
 
         for trial in self.plan.wanted_trials():
-            self._finalize(trial, "interrupted" if deadline.is_interrupted else "out of time")
+            has_work_ended = self._budget is not None and all(job.work == job.spent for job in trial.jobs)
+            limit = "out of work" if has_work_ended else "out of time"
+            self._finalize(trial, "interrupted" if deadline.is_interrupted else limit)
         self._show_rows()
         if timing_of(self.plan.model).has_durations:
             for trial in self.plan.trials:
                 if trial.is_listed and trial.row.outcome is not Outcome.MODEL_ERROR:
                     self._measure_isolation(trial, deadline)
-        return build_table(self.plan, deadline)
+        return build_table(self.plan, deadline, is_cut_short)
 
     def _measure_isolation(self, trial: RowTrial, deadline: Deadline) -> None:
         """This comes after all verdicts, so that it takes no time from them."""
@@ -137,15 +152,26 @@ class FaultSchedule:
                 figure = isolated_failover(request)  # it says at once why it is not decided
             trial.row = replace(trial.row, isolated_failover=figure, time_unit=time_unit_of(question.cls))
 
-    def _give_turns(self, deadline: Deadline) -> None:
+    def _give_turns(self, deadline: Deadline) -> bool:
+        """Return whether any job may still work."""
         # A pair says more if each of its faults alone is survived.
         trials = sorted(self.plan.open_trials(), key=lambda trial: any(part.is_refuted for part in trial.parts))
         ready = {job: trial for trial in trials for job in self._ready_jobs(trial)}
-        if self._has_live_runs and deadline.seconds:
+        if self._budget is not None:
+            ready = self._within_quota(ready, self._budget)
+        elif self._has_live_runs and deadline.seconds:
             ready = without_long_starts(ready, self._cores, deadline.seconds)
         for job in self._scheduler.give_turns(self._competing_jobs(ready, deadline)):
             if job.worker is None:
                 self._start(ready[job], job, rows=len(trials))
+        return bool(ready) or self._budget is None
+
+    def _within_quota(self, ready: dict[Job, RowTrial], budget: float) -> dict[Job, RowTrial]:
+        others = [job for trial in self.plan.trials for job in trial.jobs if job not in ready]
+        quota = quotas(budget, ready, others)
+        if self._has_live_runs and (first := self._first.search) in ready:
+            quota[first] = max(quota[first], _FIRST_PROOF_PART * budget)
+        return {job: trial for job, trial in ready.items() if job.spent < quota[job] - _LEAST_WORK}
 
     def _competing_jobs(self, ready: dict[Job, RowTrial], deadline: Deadline) -> list[Job]:
         """If a program's time is getting short, return only the urgent jobs, and others for the cores that are left."""
@@ -204,8 +230,11 @@ class FaultSchedule:
         if job.worker is None:
             return
         try:
-            for report in job.worker.messages():
-                self._receive(trial, job, report)
+            for message in job.worker.messages():
+                if isinstance(message, Report):
+                    self._receive(trial, job, message)
+                else:
+                    job.work += message
         except GaveUp as loss:
             job.end()
             trial.losses.append(str(loss))

@@ -43,7 +43,7 @@ def _by_relevance(plan: FaultPlan, trial: RowTrial) -> tuple[Violation, ...]:
     return (*(violated[name] for name in named), *counted)
 
 
-def build_table(plan: FaultPlan, deadline: Deadline) -> FaultTable:
+def build_table(plan: FaultPlan, deadline: Deadline, is_cut_short: bool) -> FaultTable:
     rows = []
     for trial in plan.trials:
         if trial.is_listed:
@@ -54,7 +54,9 @@ def build_table(plan: FaultPlan, deadline: Deadline) -> FaultTable:
     not_tried |= dict.fromkeys(_faults_without_switch(plan), _NO_SWITCH)
     warnings = sorted_warnings(warning for row in rows[:1] for warning in row.warnings)
     notes = tuple(_notes(plan, rows))
-    return FaultTable(plan.title, tuple(rows), not_tried, notes, warnings, deadline.elapsed, deadline.is_interrupted)
+    return FaultTable(
+        plan.title, tuple(rows), not_tried, notes, warnings, deadline.elapsed, deadline.is_interrupted, is_cut_short
+    )
 
 
 def _own_faults_of_first_row(plan: FaultPlan) -> list[str]:

@@ -15,6 +15,7 @@ from typing import Any
 
 from conclave.base.scheduler import FIRST_TURN_SECONDS, TRUST, Contender
 from conclave.base.text import Text, join_clauses
+from conclave.base.work import BACKSTOP_FACTOR, BACKSTOP_MARGIN_SECONDS
 from conclave.base.worker import Worker
 from conclave.diagnosing.faults.faults import Fault
 from conclave.regression.faults.job import RECORD, Report
@@ -27,7 +28,7 @@ from conclave.semantics.results.verdict import Outcome
 # ``tests/regression/faults/test_trial.py`` checks only which job comes first.
 
 _GRACE_SECONDS = 6 * FIRST_TURN_SECONDS
-"""With less, a violated row has more undecided properties. With more, other rows stay unknown."""
+"""Nominal seconds. With less, a violated row has more undecided properties. With more, other rows stay unknown."""
 _LIVE_GRACE_SECONDS = FIRST_TURN_SECONDS
 """The grace period if live runs have found the violation. They prove nothing, so a longer one would decide little."""
 SWEEP_SHARE = 8.0
@@ -48,11 +49,20 @@ class JobState(Enum):
 
 @dataclass(eq=False)
 class Job(Contender):
-    """One engine on one row. ``covered`` says what it has explored, such as "120 states"."""
+    """One engine on one row. ``covered`` says what it has explored, such as "120 states".
+
+    work: the nominal seconds that it has reported.
+    """
 
     engine: str = EXPLORER
     covered: str = ""
     state: JobState = JobState.NEW
+    work: float = 0.0
+
+    @property
+    def spent(self) -> float:
+        """Its work, or on a machine that is too slow for that, the work whose backstop it has reached."""
+        return max(self.work, (self.wall_seconds - BACKSTOP_MARGIN_SECONDS) / BACKSTOP_FACTOR)
 
     @property
     def is_over(self) -> bool:
@@ -131,11 +141,15 @@ class RowTrial:
     record: Any = field(default=None, repr=False)
     losses: list[str] = field(default_factory=list)
     _end_of_grace: float = field(default=0.0, init=False)
-    """In the state ``ANSWERED``, the value of ``seconds`` at which the row ends."""
+    """In the state ``ANSWERED``, the value of ``spent`` at which the row ends."""
 
     @property
     def seconds(self) -> float:
         return sum(job.seconds for job in self.jobs)
+
+    @property
+    def spent(self) -> float:
+        return sum(job.spent for job in self.jobs)
 
     @property
     def wall_seconds(self) -> float:
@@ -174,7 +188,7 @@ class RowTrial:
             return False
         # A row that holds waits a little for its sweep, which measures the time without a leader.
         awaits_sweep = self.row.outcome is Outcome.HOLDS and any(map(self._is_sweeping, self.jobs))
-        return self.seconds >= self._end_of_grace + (_GRACE_SECONDS if awaits_sweep else 0)
+        return self.spent >= self._end_of_grace + (_GRACE_SECONDS if awaits_sweep else 0)
 
     def is_urgent(self, job: Job) -> bool:
         """Return whether the row needs a job for the least that it should say: a violation, or a sweep."""
@@ -205,7 +219,7 @@ class RowTrial:
         if report.row is not None:
             self._take_row(job, report.row, report.is_last)
 
-        has_last_turn = self.is_refuted and self._end_of_grace <= self.seconds + _LIVE_GRACE_SECONDS
+        has_last_turn = self.is_refuted and self._end_of_grace <= self.spent + _LIVE_GRACE_SECONDS
         if job.makes_live_runs and has_last_turn:
             job.share = math.inf  # a counterexample that is known must not wait for the turns of all other rows
         elif report.swept is not None:
@@ -222,7 +236,9 @@ class RowTrial:
         if not _is_answer(row, has_ended):
             return
 
-        end = self.seconds + _grace_seconds(row, job, has_ended)
+        # In its first turn, a search reports by the clock.
+        begin = self.spent if has_ended or job.makes_live_runs else max(self.spent, FIRST_TURN_SECONDS)
+        end = begin + _grace_seconds(row, job, has_ended)
         if self.state is RowState.OPEN or end < self._end_of_grace:  # further violations do not prolong the period
             self._end_of_grace = end
         self.state = RowState.ANSWERED

@@ -53,6 +53,7 @@ class Progress:
     """The share of the pairs of steps that commute in every state, or 0 while the search is small."""
     runs: int = 0
     """The number of live runs that have ended."""
+    work_of_runs: float = 0.0
     swept: str | None = None
     """What the sweep of live runs has covered, once it has ended."""
     outage: Outage | None = None

@@ -32,7 +32,7 @@ from conclave.base.errors import InternalError, ModelMistake
 from conclave.base.numerals import format_count, plural
 from conclave.base.scheduler import FIRST_TURN_SECONDS, Contender, Scheduler
 from conclave.base.text import Text
-from conclave.base.work import Allowance, spending
+from conclave.base.work import Allowance, remaining_work, spending
 from conclave.base.worker import is_worker, wait_for_message
 from conclave.deciding.asking.unknown import all_unknown
 from conclave.deciding.cutoffs import cutoffs_of
@@ -105,7 +105,7 @@ def simulate(request: Request, model: LiveSystem, no_temporal: Stop = _NO_TEMPOR
     max_length = request.option(STEPS) if STEPS.name in request.options else MAX_LENGTH
     has_limit = runs is not None or request.deadline.seconds is not None
     driving = Driving.of(model)
-    end = math.inf if has_limit else RUN_WORK
+    end = math.inf if has_limit else min(RUN_WORK, remaining_work())
     backstop = Allowance(RUN_WORK, "the search by live runs", units=())  # the tally counts their work
 
     verdicts = _Verdicts(request, model, seed)
@@ -341,7 +341,7 @@ class RunThenProve:
         invariants = {prop.name for prop in self._request.selection.states if not prop.is_witness}
 
         def is_done() -> bool:
-            if self._request.deadline.seconds is None and runs.tally.has_spent(RUN_WORK):
+            if self._request.deadline.seconds is None and runs.tally.has_spent(min(RUN_WORK, remaining_work())):
                 return True
             if _has_model_error(result) or NO_MODEL_ERROR.name in runs.found:
                 is_enough = runs.tally.is_sample and runs.tally.is_swept
@@ -598,6 +598,7 @@ def _report_progress(
         seconds=request.deadline.elapsed,
         violated=tuple(violated),
         runs=tally.runs,
+        work_of_runs=tally.work,
         swept=tally.swept if tally.is_swept else None,
         outage=_outage_of(request, leaderless, tally),
         activity=f"live run {format_count(tally.runs + 1)}, {plural(tally.steps, 'step')}",
