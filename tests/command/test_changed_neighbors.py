@@ -10,9 +10,11 @@ import pytest
 
 from conclave.command.new_election.my_election import MyElection
 from conclave.deciding import budgets
-from conclave.regression.comparing.neighbors import Origin, neighbors_of
+from conclave.regression.comparing.neighbors import Origin, WorkLimit, neighbors_of
 from tests.command.repositories import as_in_a_new_process, commit, git
 from tests.editing import edited
+from tests.fast_clock import FAST, set_clock_speed
+from tests.random_cases import middle
 from tests.regression.suites.commands import conclave
 
 VOTE = """
@@ -34,13 +36,47 @@ class Vote(Election):
 HALF = edited(VOTE, "> self.n", ">= self.n")
 """Two halves are disjoint, and they exist only if n is even."""
 HALF_REWORDED = edited(VOTE, "> self.n", "> self.n - 1")
+GRANT = """
+from conclave import Election, Map, Optional, Var, rule, when
+
+
+class Vote(Election):
+    claims = ("uniqueness",)
+    owner = Var(Optional(Election.Node))
+    leads = Map(Election.Node, bool)
+    was_down = Var(bool)
+
+    @rule(i=Election.Node)
+    def take(self, i):
+        when(not self.suspects(i, 0))
+        when(self.owner is None)
+        self.owner = i
+        self.leads[i] = True
+
+    def forget(self, i):
+        self.leads[i] = False
+        self.was_down = True
+
+    def is_leader(self, i):
+        return self.leads[i]
+"""
+HASTY = edited(GRANT, "is None)", "is None or (self.was_down and self.suspects(i, self.owner)))")
+"""Two nodes lead only if one has crashed, and the owner is wrongly suspected."""
+TWO_FAULTS = """model = "vote.py"
+configuration = [
+    { name = "crash", parameters = { n = 3, crashes = 1 } },
+    { name = "suspicion", parameters = { n = 3, wrong_suspicions = 1 } },
+]
+"""
+ALONE = edited(GRANT, "suspects(i, 0)", "suspects(i, 1)")
+"""It runs all its lines without a fault, but differs only after one."""
 SUITE = 'model = "vote.py"\n\n[[configuration]]\nname = "three"\nparameters = { n = 3 }\n'
 
 
 @pytest.fixture(autouse=True)
 def _folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(tmp_path)
-    monkeypatch.setattr(budgets, "RECORD_NEIGHBORS_WORK", budgets.DIFF_NEIGHBORS_WORK)
+    monkeypatch.setattr("conclave.regression.comparing.offers.neighbors_of", neighbors_of)
 
 
 def diff(old: str, new: str, *words: str) -> tuple[int, str]:
@@ -93,6 +129,62 @@ def test_a_renaming_needs_no_neighbors() -> None:
 def test_the_neighbors_of_a_configuration(parameters: dict[str, int], steps: list[str]) -> None:
     model = MyElection(**parameters)
     assert [" ".join(one.assignments) for one in neighbors_of([Origin(model, parameters)], [model])] == steps
+
+
+def test_the_neighbors_combine_the_faults_of_a_suite() -> None:
+    origins = [Origin(MyElection(**one), one) for one in ({"partitions": 1}, {"crashes": 1, "restarts": 1})]
+    first = neighbors_of(origins, [origin.model for origin in origins])[0]
+    assert first.origin is origins[0] and first.counts == {"crashes": 1, "restarts": 1}
+
+
+@pytest.mark.soundness
+@pytest.mark.parametrize(
+    "suite", [TWO_FAULTS, middle(SUITE.replace("n = 3", "n = 3, crashes = 1"))], ids=["two", "one"]
+)
+def test_a_violation_with_one_more_kind_of_fault_is_named(suite: str) -> None:
+    Path("new.toml").write_text(edited(suite, "vote.py", "new.py"))
+    status, output = diff(GRANT, HASTY)
+    assert status == 1 and "=1\n    uniqueness: holds → violated" in output
+    assert "  scope  " in output
+
+
+def test_recording_adds_the_faults_of_two_configurations() -> None:
+    Path("vote.toml").write_text(TWO_FAULTS)
+    assert record(GRANT)[0] == 0
+    assert record(HASTY)[0] == 1
+    assert {"n": 3, "crashes": 1, "wrong_suspicions": 1} in [one["parameters"] for one in configurations()]
+
+
+def test_recording_names_what_the_budget_has_left_out(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(budgets, "RECORD_NEIGHBORS_WORK", 0)
+    Path("vote.toml").write_text(SUITE)
+    record(VOTE)
+    assert "faults is incomplete:\n  not searched: n=4; n=2" in record(HALF)[1]
+
+
+@pytest.mark.soundness
+def test_a_slow_machine_finds_the_change_after_a_fault(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(budgets, "DIFF_NEIGHBORS_WORK", 0)
+    set_clock_speed(monkeypatch, FAST)
+    status, output = diff(GRANT, ALONE)
+    assert status == 1 and "CHANGED  old.py → new.py: crashes=1 n=3" in output
+
+
+def test_the_scope_names_a_fault_whose_work_is_spent(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(budgets, "DIFF_NEIGHBORS_WORK", 0)
+    monkeypatch.setattr(budgets, "SPARE_FAULT_WORK", 0)
+    assert "the same with n=3; other parameters may differ\n    not decided with crashes=1 n=3" in diff(GRANT, ALONE)[1]
+
+
+@pytest.mark.parametrize("neighbors", [0, 30], ids=["a fault", "a neighbor"])
+def test_what_the_clock_has_ended_is_unknown(neighbors: int, monkeypatch: pytest.MonkeyPatch) -> None:
+    """Only the further configurations lack the time."""
+    monkeypatch.setattr(budgets, "DIFF_NEIGHBORS_WORK", neighbors)
+    for module in ("neighbors", "pairs"):
+        monkeypatch.setattr(f"conclave.regression.comparing.{module}.WorkLimit", lambda seconds: WorkLimit(0))
+    status, output = diff(VOTE, HALF) if neighbors else diff(GRANT, ALONE)
+    assert status == 1 and "CHANGED" not in output
+    assert f"unknown  old.py → new.py: {'n=4' if neighbors else 'crashes=1 n=3'}" in output
 
 
 def test_recording_adds_a_neighbor_that_fails() -> None:

@@ -48,7 +48,6 @@ def diff(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.Capture
     monkeypatch.chdir(tmp_path)
     monkeypatch.setattr("conclave.semantics.results.verdict.Run.is_complete", False)
     monkeypatch.setattr("conclave.regression.comparing.by_rules.RuleComparison.run_in_lockstep", lambda *_: None)
-    monkeypatch.setattr("conclave.regression.comparing.versions._GLANCE_SECONDS", 1e6)
     monkeypatch.setattr("conclave.regression.comparing.aimed_runs._MAX_RUNS", 3)
 
     def compare(old: str, new: str) -> tuple[int, str]:

@@ -5,6 +5,7 @@ import re
 import shlex
 import signal
 from fractions import Fraction
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -27,9 +28,11 @@ from conclave import (
 from conclave.base.worker import worker_processes
 from conclave.checking.settings import sample_checks
 from conclave.command.common import EXIT_FAILED, EXIT_OK
+from conclave.deciding import budgets
 from conclave.errors import UsageError
 from conclave.semantics.results.verdict import Outcome
 from tests.command.features.commands import Refusal, command
+from tests.fast_clock import FAST, set_clock_speed
 
 NO_LIMIT = 900
 
@@ -257,6 +260,19 @@ def test_ctrl_c_leaves_the_samples_so_far(monkeypatch: pytest.MonkeyPatch) -> No
     assert status == EXIT_FAILED
     assert "✓ silence  holds at patience=4321" in output and "interrupted" in output and "3000" not in output
     assert set(worker_processes()) <= set(before)
+
+
+def test_a_slow_machine_finds_the_border(monkeypatch: pytest.MonkeyPatch) -> None:
+    set_clock_speed(monkeypatch, FAST)
+    safe = find_settings(Watchdog, patience=(2999, 3000))
+    assert [safe.outcome_at(patience=value).value for value in (2999, 3000)] == ["violated", "holds"]
+
+
+def test_a_bisection_ends_when_its_work_is_spent(monkeypatch: pytest.MonkeyPatch) -> None:
+    finding = partial(sample_checks.SettingResult, Outcome.HOLDS, cost=budgets.SETTINGS_WORK)
+    monkeypatch.setattr(sample_checks.SampleChecks, "_check_within", lambda *_: finding())
+    safe: Any = find_settings(Watchdog, patience=(10, 4321))
+    assert len(safe.samples) == 2 and "--seconds" in safe.reason and not safe.succeeds
 
 
 def test_a_sample_without_time_is_unknown(monkeypatch: pytest.MonkeyPatch) -> None:

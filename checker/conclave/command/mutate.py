@@ -16,7 +16,7 @@ def add_to(commands: Subcommands) -> None:
             "Make small mistakes in the rules of a model, one at a time, and check each with the suite of the model. "
             "It shows those that survive, and what would catch them."
         ),
-        epilog="Exit status: 0 if every mutant is caught, 1 if one survives, was not tried, or is never run.",
+        epilog="Exit status: 0 if every mutant is caught, 1 if one survives, is not decided, or is never run.",
     )
     command.add_argument("model", metavar="MODEL", help="a shipped name, or path/to/file.py:Class")
     command.add_argument("parameters", nargs="*", metavar="name=value", help="one configuration instead of the suite")

@@ -7,12 +7,14 @@ from dataclasses import replace
 import pytest
 
 from conclave.command.new_election import my_election
+from conclave.command.reports.mutants_text import mutants_text
 from conclave.loading.find_model import find_model
 from conclave.models.chang_roberts import ChangRoberts
 from conclave.regression.comparing.mutants import Mutant, mutants_of
 from conclave.regression.comparing.mutation_testing import MutantStatus, baseline_from_original, fingerprint, run_mutant
 from conclave.semantics.compiler.compile import Compiler
 from conclave.semantics.requests.request import Request
+from conclave.semantics.results.passing import Status
 from tests.models.mutants_chang_roberts import SmallestWins, TellsOneOnly
 
 
@@ -43,6 +45,15 @@ def test_without_faults(line: str, kind: str, end: MutantStatus, why: str) -> No
     fate = run_mutant(mutant(line, kind), "chang-roberts", [usual], None)
     assert fate.status is end
     assert why in fate.evidence
+
+
+def test_a_check_that_runs_out_of_memory_catches_nothing(monkeypatch: pytest.MonkeyPatch) -> None:
+    usual = baseline_from_original("chang-roberts", {"n": 5}, False)
+    monkeypatch.setattr("conclave.regression.comparing.mutation_testing.SEARCH_BYTES", 300 << 10)
+    harmless = mutant("if candidate < 0", "a comparison is off by one")
+    fate = run_mutant(harmless, "chang-roberts", [usual], None)
+    assert fate.status is MutantStatus.UNDECIDED and "memory" in fate.evidence
+    assert fate.in_ledger is Status.UNCHECKED and "not decided: 1" in mutants_text([fate])
 
 
 def test_an_environment_that_the_suite_has_forgotten() -> None:

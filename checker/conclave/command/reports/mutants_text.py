@@ -13,6 +13,7 @@ def mutants_text(mutants: Sequence[MutantResult]) -> str:
     parts = []
     for status, title in (
         (MutantStatus.SURVIVED, "Surviving mutants:"),
+        (MutantStatus.UNDECIDED, "Mutants whose check has not ended:"),
         (MutantStatus.NOTICED, "Caught only by recorded values, such as sizes and rules that are never enabled:"),
     ):
         group = sorted((m for m in mutants if m.status is status), key=lambda m: m.mutant.start)
@@ -30,7 +31,7 @@ def _mutant_lines(result: MutantResult) -> Iterator[str]:
         yield f"    a configuration with {result.configuration} would catch it: {result.evidence}"
     elif result.evidence == NOT_RUN:
         yield f"    {NOT_RUN}; add one that does"
-    elif result.status is MutantStatus.NOTICED or result.evidence.startswith(NOT_PROVED):
+    elif result.status is not MutantStatus.SURVIVED or result.evidence.startswith(NOT_PROVED):
         yield f"    in {result.configuration!r}: {result.evidence}"
     else:
         yield f"    behaves differently in {result.configuration!r}, so a property could catch it: {result.evidence}"
@@ -38,7 +39,7 @@ def _mutant_lines(result: MutantResult) -> Iterator[str]:
 
 def _score_lines(mutants: Sequence[MutantResult], tally: Counter[MutantStatus]) -> Iterator[str]:
     caught = tally[MutantStatus.CAUGHT] + tally[MutantStatus.NOTICED]
-    counted = caught + tally[MutantStatus.SURVIVED]
+    counted = caught + tally[MutantStatus.SURVIVED] + tally[MutantStatus.UNDECIDED]
     if untried := tally[MutantStatus.LEFT_OUT]:
         tried = f"{len(mutants) - untried} of {plural(len(mutants), 'mutant')} tried"
         yield f"no score: {tried}; of these, {caught} caught and {tally[MutantStatus.SURVIVED]} survived"
@@ -58,6 +59,7 @@ def _score_lines(mutants: Sequence[MutantResult], tally: Counter[MutantStatus]) 
         yield f"  by a property: {', '.join(f'{name} {count}' for name, count in by_property.most_common())}"
     for status, label in (
         (MutantStatus.NOTICED, "by recorded values only"),
+        (MutantStatus.UNDECIDED, "not decided"),
         (MutantStatus.EQUIVALENT, "not counted: equivalent to the original"),
         (MutantStatus.INVALID, "not counted: not a valid model"),
         (MutantStatus.LEFT_OUT, "not tried: out of time or interrupted"),

@@ -103,6 +103,7 @@ class VersionPair:
         self._options = options
         self._scopes: dict[str, dict[str, None]] = {words: {} for words in (_SAME, _CHANGED, _UNDECIDED)}
         """The parameters of the comparisons so far, by their result."""
+        self._same_additions: list[str] = []
         sides = ((old, options.old_settings), (new, options.new_settings))
         self._name = " → ".join(" ".join([version.name, *settings]) for version, settings in sides)
         for version, settings in sides:  # a mistake in these is not one of a configuration
@@ -195,7 +196,10 @@ class VersionPair:
     def _scope(self, findings: Sequence[NeighborResult]) -> NotCompared:
         first, *rest = (f"{words} {'; '.join(group)}" for words, group in self._scopes.items() if group)
         title = f"{self._name}: {first}; other parameters may differ"
-        return NotCompared(SkipReason.SCOPE, title, "\n".join([*rest, *describe_searches(findings)]))
+        rest += describe_searches(findings)
+        if self._same_additions:
+            rest.append(f"also the same with {'; '.join(self._same_additions)}")
+        return NotCompared(SkipReason.SCOPE, title, "\n".join(rest))
 
     # The configurations that are asked for.
 
@@ -392,7 +396,10 @@ class VersionPair:
         change = compare_versions(title, old, new, self._options.visible, *entered, case.configuration, is_renaming)
         shown = " ".join(f"{name}={text}" for name, text in shown_parameters(new.model).items())
         result = _SAME if change.is_none else _UNDECIDED if change.is_unknown else _CHANGED
-        self._scopes[result][shown or "its defaults"] = None
+        if reason and case.added and change.is_none:
+            self._same_additions.append(" ".join(case.added))
+        else:
+            self._scopes[result][shown or "its defaults"] = None
         return _Compared(case, requests, change, is_edited)
 
     def _title(self, case: _Case, model: Model | None = None) -> str:
