@@ -246,7 +246,7 @@ GLANCE_WORK = 6.0
 
 FAULT_TABLE_WORK = 60.0
 FAULT_PAIRS_WORK = 300.0
-"""For all rows together."""
+"""For all rows together. If these have live runs beside their searches, they get twice that."""
 SETTINGS_WORK = 60.0
 
 # Explanations.

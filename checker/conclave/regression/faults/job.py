@@ -39,6 +39,7 @@ from conclave.loading.find_model import violated_by_mistake
 from conclave.regression.faults.rows import FaultRow, Violation, caveat_of, overall
 from conclave.regression.suites.single_check import has_single_check, single_check, unless_large
 from conclave.semantics.compiler.compile import compile_model
+from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
 from conclave.semantics.requests.widening import validate_wider
@@ -58,6 +59,8 @@ _FIRST_DEPTH = 50
 
 Each look replays a long run, and only explains an unknown. Earlier, it might take a bounded number for a growing one.
 """
+_PRICE_OF_OBJECTS = 2.5
+"""The search of actors or programs takes about so many times its nominal seconds."""
 _WORK_BETWEEN_MESSAGES = 0.05
 _UNFINISHED = Stop(Cause.NOT_NEEDED, "the check of this row ended before this was decided")
 
@@ -168,6 +171,7 @@ class RowCheck:
         self._channel = channel
         self._reported_at = 0.0
         self._total = Total()
+        self._price = 1.0 if Traits.of_class(question.cls).has_editable_rules else _PRICE_OF_OBJECTS
         self._work_of_runs = 0.0
         self._sent_work = 0.0
         self._covered = ""
@@ -192,7 +196,7 @@ class RowCheck:
         self._channel.send(replace(report, is_last=True))
 
     def _send_work(self, least: float = _WORK_BETWEEN_MESSAGES) -> None:
-        work = max(self._total.spent, self._work_of_runs)
+        work = self._work_of_runs or self._price * self._total.spent
         if work - self._sent_work > least:
             self._channel.send(work - self._sent_work)
             self._sent_work = work
@@ -266,7 +270,8 @@ class RowCheck:
         self._has_news = True
 
     def _on_progress(self, progress: Progress) -> None:
-        self._work_of_runs = max(self._work_of_runs, progress.work_of_runs)
+        if self._engine == SIMULATE:
+            self._work_of_runs = max(self._work_of_runs, progress.work_of_runs)
         self._send_work()
         if progress.runs:
             self._runs = progress.runs

@@ -44,7 +44,7 @@ _MIN_JOB_BYTES = 512 << 20
 _PROVING_PART = 0.3
 """After this part of the time, the proofs of a program wait for the sweeps. With more, some rows get no sweep."""
 _FIRST_PROOF_PART = 0.25
-"""The search without faults has this part of the limit all the same. With less, it is cut off, and no row is proved."""
+"""The search without faults has this part of the time all the same. With less, it is cut off, and no row is proved."""
 _STARTING_PART = 0.5
 """Every row should begin within this part of the time. With more, slow start-ups leave the last rows no time."""
 
@@ -83,14 +83,13 @@ class FaultSchedule:
         self._question = question
         self._cores = threads or usable_cores()
         self._memory = memory
-        self._budget = None
-        if counts_work:
-            self._budget = budgets.FAULT_PAIRS_WORK if pairs else budgets.FAULT_TABLE_WORK
         self._max_processes = max(self._cores, memory // _MIN_JOB_BYTES)
 
         self.plan = FaultPlan(question, pairs)
         self._first = self.plan.first
         self._has_live_runs = Traits.of(self.plan.model).has_live_runs
+        work = budgets.FAULT_PAIRS_WORK if pairs else budgets.FAULT_TABLE_WORK
+        self._budget = work * len(self._first.jobs) if counts_work else None
         self._scheduler = Scheduler(self._cores)
         self._on_row: Callable[[FaultRow], None] = lambda row: None
         self._unshown: dict[int, float] = {}  # by the place of a final row, the time since which it waits
@@ -169,8 +168,6 @@ class FaultSchedule:
     def _within_quota(self, ready: dict[Job, RowTrial], budget: float) -> dict[Job, RowTrial]:
         others = [job for trial in self.plan.trials for job in trial.jobs if job not in ready]
         quota = quotas(budget, ready, others)
-        if self._has_live_runs and (first := self._first.search) in ready:
-            quota[first] = max(quota[first], _FIRST_PROOF_PART * budget)
         return {job: trial for job, trial in ready.items() if job.spent < quota[job] - _LEAST_WORK}
 
     def _competing_jobs(self, ready: dict[Job, RowTrial], deadline: Deadline) -> list[Job]:
