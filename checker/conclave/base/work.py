@@ -230,7 +230,7 @@ def part_of(deadline: Deadline, share: float, work: float = inf) -> Iterator[Dea
     """
     seconds = 0.0 if deadline.is_interrupted else deadline.remaining
     if is_metered():
-        work = share * remaining_work()
+        work = share * max(remaining_work(), 0.0)
     elif seconds is not None or work == inf:
         yield deadline if seconds is None else Deadline(share * seconds)
         return

@@ -93,7 +93,7 @@ class Sampling:
                 check_deadlines()
 
     def _wanted(self) -> list[Setting]:
-        """The unfinished bisections share the work that the others have left. Samples on suspicion cost nothing."""
+        """The unfinished bisections share the work that the others have left. Speculative samples cost nothing."""
         walks = [self._walk(k, bisection) for k, bisection in self._bisections]
         left = self._checks.budget - sum(cost for wanted, cost in walks if wanted is None)
         unfinished = [(wanted, cost) for wanted, cost in walks if wanted is not None]

@@ -5,7 +5,7 @@ the model says it ``survives``. If code has changed (``changed_code.py``), their
 violation (``neighbors.py``). If all is the same, further configurations follow: with those faults, with the changed
 defaults that the suite overrides, and with each single fault or switch.
 A changed statement that none of them runs (``coverage.py``) is unknown.
-The last item is the scope. It names what a budget of work has left undecided; what the clock has, is unknown.
+The last item is the scope, which names what a budget of work has left undecided. What the clock has ended is unknown.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
