@@ -139,7 +139,7 @@ def test_the_neighbors_combine_the_faults_of_a_suite() -> None:
 
 @pytest.mark.soundness
 @pytest.mark.parametrize(
-    "suite", [TWO_FAULTS, middle(SUITE.replace("n = 3", "n = 3, crashes = 1"))], ids=["two", "one"]
+    "suite", [TWO_FAULTS, middle(edited(SUITE, "n = 3", "n = 3, crashes = 1"))], ids=["two", "one"]
 )
 def test_a_violation_with_one_more_kind_of_fault_is_named(suite: str) -> None:
     Path("new.toml").write_text(edited(suite, "vote.py", "new.py"))

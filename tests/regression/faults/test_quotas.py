@@ -13,7 +13,10 @@ ONLY_CRASHES = ("losses=0", "duplicates=0", "partitions=0", "broken_links=0", "c
 
 
 def test_what_a_job_leaves_goes_to_the_others() -> None:
-    ended, small, large, ahead = Job("ended", work=2), Job("small"), Job("large", share=3), Job("ahead", work=10)
+    ended = Job("ended", work=2)
+    small = Job("small")
+    large = Job("large", share=3)
+    ahead = Job("ahead", work=10)
     assert quotas(20, [small, large, ahead], [ended]) == {small: 2, large: 6, ahead: 2}
 
 

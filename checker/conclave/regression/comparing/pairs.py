@@ -56,7 +56,9 @@ from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.request import Request
 from conclave.semantics.traces.trace_text import join_with_and
 
-_SAME, _CHANGED, _UNDECIDED = "the same with", "changed with", "not decided with"
+_SAME = "the same with"
+_CHANGED = "changed with"
+_UNDECIDED = "not decided with"
 _MORE_SECONDS = "out of time; allow more with --seconds"
 
 
@@ -394,12 +396,13 @@ class VersionPair:
         is_compiled = Traits.of(new.model).has_compiled_steps
         is_renaming = is_compiled and not is_edited and old.model.parameters == new.model.parameters
         change = compare_versions(title, old, new, self._options.visible, *entered, case.configuration, is_renaming)
-        shown = " ".join(f"{name}={text}" for name, text in shown_parameters(new.model).items())
-        result = _SAME if change.is_none else _UNDECIDED if change.is_unknown else _CHANGED
-        if reason and case.added and change.is_none:
+        shown = " ".join(f"{name}={text}" for name, text in shown_parameters(new.model).items()) or "its defaults"
+        if not change.is_none:
+            self._scopes[_UNDECIDED if change.is_unknown else _CHANGED][shown] = None
+        elif reason and case.added:
             self._same_additions.append(" ".join(case.added))
         else:
-            self._scopes[result][shown or "its defaults"] = None
+            self._scopes[_SAME][shown] = None
         return _Compared(case, requests, change, is_edited)
 
     def _title(self, case: _Case, model: Model | None = None) -> str:

@@ -311,7 +311,8 @@ class _Comparison:
         work = inf if config is not None and config.engine == EXPLORER else budgets.EQUIVALENCE_WORK
         whole = self._deadline
         if config is not None and work == inf and config.seconds is not None and whole.remaining is None:
-            whole, share = Deadline(config.seconds), 1
+            whole = Deadline(config.seconds)
+            share = 1
         search = partial(self._check, entered=entered, engine=EXPLORER)
         with part_of(whole, share, work) as part:
             exact = request.until(part).with_options({"exhaustive": True})
