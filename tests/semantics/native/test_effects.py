@@ -15,9 +15,9 @@ from conclave.engines.search.memory import memory_search
 from conclave.engines.search.memory.search_problem import SearchProblem
 from conclave.engines.search.memory.sleep_sets import footprints_of
 from conclave.engines.search.search import SearchStatus
-from conclave.semantics.compiler.branches import Branch, BranchFinder, DecisionTree
 from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.native import effects, step
+from conclave.semantics.native.branches import Branch, BranchFinder, DecisionTree
 from conclave.semantics.native.compiled import NativeSystem, compile_native
 from conclave.semantics.transitions.evaluate_expr import evaluate
 from conclave.semantics.transitions.system import CellState, Instance, TransitionSystem

@@ -5,7 +5,7 @@ differential testing on the very configuration that was checked. It tests a samp
 
 * ``comparison.py`` compares one state. Start here.
 * ``by_coverage.py`` chooses the states after a search: one for each branch that the search has taken, and random ones.
-  The branches come from ``semantics/compiler/branches.py`` and ``semantics/native/probes.py``.
+  The branches come from ``semantics/native/branches.py`` and ``semantics/native/probes.py``.
 * ``random_runs.py`` serves the engines that list no states.
 * ``dead_variables.py`` changes the values that a search forgets, which Python must not notice.
 * ``budget.py`` limits the random states of these three.

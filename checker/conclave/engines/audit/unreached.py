@@ -13,9 +13,9 @@ from typing import NamedTuple
 from conclave.base.errors import ModelMistake
 from conclave.language.classes.bytecode import functions_of, is_environment_class
 from conclave.language.classes.referenced_names import reachable_names
-from conclave.semantics.compiler.branches import BranchFinder
 from conclave.semantics.frontend import core
 from conclave.semantics.frontend.lowering import lower
+from conclave.semantics.native.branches import BranchFinder
 from conclave.semantics.results.coverage import DeadCode, Line, UnreachedCode, UnreachedLines, lines_of
 from conclave.semantics.transitions.system import TransitionSystem
 

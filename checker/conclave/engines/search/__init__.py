@@ -9,7 +9,8 @@ loops are *kernels*: Python functions that ``semantics/native/kernels/`` compile
   reduction has not stored, and ``restored_runs.py`` those that receive ignored messages. ``dead_cells.py`` resets the
   dead variables of one state.
 * Saturated gaps: ``restored_runs.py`` also follows a path with the real numbers, using ``real_numbers.py``.
-* Small models: ``state_table.py`` finds their states with the interpreter, and ``tabled.py`` presents the result as
+* Small models: ``state_table.py`` finds their states with an interpreter that skips the steps which are known to be
+  disabled (``pruning_interpreter.py``), and ``tabled.py`` presents the result as
   machine code.
 * Single runs: ``random_walk.py`` simulates them, and ``shrinking.py`` shortens them.
 

@@ -14,6 +14,7 @@ from random import Random
 from typing import Any
 
 from conclave.base.errors import Beyond, Disabled, InternalError
+from conclave.engines.search.pruning_interpreter import Effect, PruningInterpreter
 from conclave.language.data.counters import normal_form
 from conclave.language.data.types import BagType, SetType
 from conclave.language.model import Model, Rule, State
@@ -27,7 +28,6 @@ from conclave.semantics.frontend import core
 from conclave.semantics.interpreter.instrumented import instrumentation
 from conclave.semantics.interpreter.interpreter import LIVE_STEPS, Interpreter, instance_arguments
 from conclave.semantics.interpreter.marks import Marks, TooMuchWork
-from conclave.semantics.interpreter.pruning_interpreter import Effect, PruningInterpreter
 from conclave.semantics.traces.starved_timeouts import must_expire
 
 _MAX_INITIAL = 100_000

@@ -12,9 +12,8 @@ Start with ``interpreter.py``. Every other back end is tested against it, and it
   ``inside_waits.py`` gives the states within a wait.
   ``endless_time.py`` shows that a lasso repeats although its clocks advance.
 * Growing numbers: ``gaps.py`` defines their saturated form, and ``number_slots.py`` finds them in a state.
-* Searches without the compiler: ``pruning_interpreter.py`` skips steps that are known to be disabled, from what
-  ``language/data/read_tracking.py`` and ``marks.py`` record. ``swarm.py`` and ``random_states.py`` make random runs.
-  ``waiting.py`` lets these pass many ticks in one step.
+* Searches without the compiler: ``marks.py`` records what a step reads of its arguments. ``swarm.py`` and
+  ``random_states.py`` make random runs, and ``waiting.py`` lets these pass many ticks in one step.
 * Rules, actors or programs: ``subject.py`` defines ``SubjectInterface``, through which callers ask for what differs
   between them. The interfaces of this package are ``Traits`` and ``Rebinder`` (``rebinder.py``).
 """

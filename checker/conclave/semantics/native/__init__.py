@@ -9,7 +9,8 @@ the part of its interface that a table of states offers, too.
   of a step. ``normalize.py`` shifts unbounded counters, and ``confluent.py`` applies a partial-order reduction.
   ``obsolete.py`` and ``idle.py`` skip ignored messages, which ``link_editor.py`` takes from a link.
   ``saturation.py`` saturates the gaps between growing numbers.
-- Properties: ``predicates.py`` emits their checks. ``probes.py`` records a state for each branch, for the audit.
+- Properties: ``predicates.py`` emits their checks. ``probes.py`` records a state for each branch, for the audit, by
+  the decision trees of ``branches.py``.
 - LLVM: ``expressions.py`` translates expressions, ``assembly.py`` builds the IR as text, and ``jit.py`` compiles it.
 
 ``kernels/`` compiles the search routines themselves, which are the same for every model.

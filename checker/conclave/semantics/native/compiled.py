@@ -18,8 +18,8 @@ from typing import TYPE_CHECKING
 from conclave.base.deadline import Cause, GaveUp, check_deadlines
 from conclave.base.stopwatch import COMPILATION, activity
 from conclave.base.work import ASSEMBLY_LINE, NATIVE_SYSTEM, spend
-from conclave.semantics.compiler.branches import BranchFinder
 from conclave.semantics.native.assembly import ModuleBuilder
+from conclave.semantics.native.branches import BranchFinder
 from conclave.semantics.native.executable import ExecutableSystem
 from conclave.semantics.native.jit import JitModule, SubprocessJitModule
 from conclave.semantics.native.layout import StateLayout

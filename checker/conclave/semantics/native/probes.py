@@ -1,6 +1,6 @@
 """Coverage probes in the generated code, which record the first state in which each branch is taken.
 
-A probe evaluates a decision tree (``semantics/compiler/branches.py``) to a mask of branches, mostly from conditions
+A probe evaluates a decision tree (``branches.py``) to a mask of branches, mostly from conditions
 that the step has already computed. It calls ``record`` to copy the state only if one of these branches is still
 pending. All reachable states are thus observed without a second pass.
 """
@@ -12,8 +12,8 @@ from contextlib import contextmanager
 from itertools import groupby
 from typing import TYPE_CHECKING, NamedTuple
 
-from conclave.semantics.compiler.branches import Branch, BranchFinder, BranchGroup, DecisionTree
 from conclave.semantics.native.assembly import FunctionBuilder, ModuleBuilder, const_i64
+from conclave.semantics.native.branches import Branch, BranchFinder, BranchGroup, DecisionTree
 from conclave.semantics.native.expressions import NativeTranslator
 from conclave.semantics.native.layout import StateLayout
 from conclave.semantics.transitions.execution_log import RuleExecution

@@ -11,8 +11,8 @@ from collections.abc import Mapping, Sequence
 from itertools import groupby, pairwise
 
 from conclave.base.deadline import check_deadlines
-from conclave.semantics.compiler.branches import DecisionTree
 from conclave.semantics.native.assembly import FunctionBuilder, ModuleBuilder, const_i32, const_i64
+from conclave.semantics.native.branches import DecisionTree
 from conclave.semantics.native.effects import Effects, emit_effects
 from conclave.semantics.native.errors import plan_error
 from conclave.semantics.native.expressions import NativeTranslator

@@ -2,7 +2,7 @@
 
 Symbolic execution logs each statement and condition with its path condition (``transitions/execution_log.py``).
 ``BranchFinder`` splits these conditions into literals and merges them into trees that compute a mask of branches.
-Branches that are always taken together share a bit. ``native/probes.py`` compiles the trees into the search, so that
+Branches that are always taken together share a bit. ``probes.py`` compiles the trees into the search, so that
 the audit gets a reachable state for each branch that is taken.
 """
 
