@@ -42,7 +42,14 @@ TOOLS = {
         "checking/adapters/every_n/",
         "checking/verify_certificate.py",
     ),
-    "upgrades": ("loading/versions/", "language/faults/upgrades.py"),
+    "upgrades": (
+        "loading/versions/",
+        "language/faults/upgrades.py",
+        "language/faults/upgrade_steps.py",
+        "language/faults/version_views.py",
+        "language/data/translation.py",
+        "semantics/compiler/versions.py",
+    ),
     "real code": ("systems/",),
     "logs": ("systems/logs/",),
 }

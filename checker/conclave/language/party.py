@@ -37,9 +37,9 @@ class Parties(Domain[int]):
 
     def resolve(self, known: Mapping[str, Any], model: Any) -> PartyType:
         start = node_numbers(known, model).stop
-        for party in model.declared_parties.values():
+        for name, party in model.declared_parties.items():
             count = party_argument(party, "count", model)
-            if party is self:
+            if party is self or (name == self.name and getattr(type(model), name, None) is self):  # or in a version
                 return PartyType(start, start + count - 1, self._member_names(count))
             start += count
         raise ModelMistake(f"{self.title} is no party of this model", "declare it in the body of the class")
@@ -119,7 +119,8 @@ def node_numbers(known: Mapping[str, Any], model: Any) -> range:
 
 def party_argument(party: Parties, name: str, model: Any) -> int:
     """Evaluate a party's ``count``, ``crashes`` or ``restarts``; raise ``ModelMistake`` if it is invalid."""
-    number = evaluate(getattr(party, name), model.parameters, model)
+    declarer = model.__declarer__(party.name)
+    number = evaluate(getattr(party, name), declarer.parameters, declarer)
     minimum = 1 if name == "count" else UNLIMITED
     if not isinstance(number, int) or isinstance(number, bool) or number < minimum:
         problem = f"{name}={number!r} of the party {party.title}"

@@ -104,8 +104,9 @@ def bind_truncation(model: Any) -> dict[str, HiddenVariable]:
     for name in truncation_names(cls):
         declaration: _Declaration = getattr(getattr(cls, name), _DECLARATION)
         unit = _unit_of(model, name, declaration)
-        overridden = filter(is_truncation, (vars(base).get(name) for base in cls.__mro__))
-        units.update(dict.fromkeys(overridden, unit))
+        for overridden in filter(is_truncation, (vars(base).get(name) for base in cls.__mro__)):
+            units.setdefault(overridden, unit)  # an earlier version in an upgrade keeps its own
+        units[getattr(cls, name)] = unit
         if (period := truncation_unit(model)) > _MAX_UNIT:
             problem = f"the unit {unit} of {name} coincides with the others only every {period}, beyond {_MAX_UNIT}"
             raise ModelMistake(problem, "keep the coarser Truncation, and remove the other", declaration.position)

@@ -7,6 +7,7 @@ import pytest
 from conclave import check, check_upgrade
 from conclave.command.main import main
 from conclave.errors import ModelMistake
+from conclave.semantics.interpreter.interpreter import Interpreter
 from tests.editing import edited
 from tests.loading.versions.seats import SEATS, sign
 
@@ -24,38 +25,85 @@ def seats(top, members, seat):
     return text.replace("SEAT", "0"), text.replace("SEAT", "1")
 
 
-@pytest.mark.parametrize(
-    "parts",
-    [
-        ("class Config(NamedTuple):\n    seat: int = SEAT\nCONFIG = Config()", "", "CONFIG.seat"),
-        ("class Key(IntEnum):\n    LOCK = SEAT", "", "int(Key.LOCK)"),
-        (f'{ASK}\n    """Version SEAT."""', KEEPS_ASK, "SEAT"),
-    ],
-    ids=["default", "number", "docstring"],
-)
-def test_an_old_step_keeps_its_values(upgrade, parts):
-    name = upgrade(*seats(*parts))
+KEEPS_MODE = "    mode = Var(Mode)"
+MODES = 'Mode = Enum("Mode", ["A", "B"][: SEAT + 1])'
+RANK = 'Rank = NamedTuple("Rank", [("log", int), ("priority", int)][:: 1 - 2 * SEAT])'
+LOCK = "class Key(Enum):\n    LOCK = SEAT"
+OWN_VALUES = {
+    "default": ("class Config(NamedTuple):\n    seat: int = SEAT\nCONFIG = Config()", "", "CONFIG.seat"),
+    "number": ("class Key(IntEnum):\n    LOCK = SEAT", "", "int(Key.LOCK)"),
+    "docstring": (f'{ASK}\n    """Version SEAT."""', KEEPS_ASK, "SEAT"),
+    "stored default": (f"{ASK} = bool(SEAT)", KEEPS_ASK, "int(Ask().high)"),
+    "stored method": (f"K = SEAT\n{ASK}\n    def seat(self):\n        return K", KEEPS_ASK, "self.last.seat()"),
+    "its enum": (f"{LOCK}\n{ASK}\n    def seat(self):\n        return Key.LOCK.value", KEEPS_ASK, "self.last.seat()"),
+    "inner class": ("", "    class Config:\n        seat = SEAT", "self.Config.seat"),
+    "grown enum": (MODES, KEEPS_MODE, "len(Mode) - 1"),
+    "grown table": (f"{MODES}\nLOW = ()\nLOW += (Mode.A,) * (1 - SEAT)", KEEPS_MODE, "int(self.mode not in LOW)"),
+    "order of fields": (RANK, "", "int(Rank(log=0, priority=1) > Rank(log=1, priority=0))"),
+    "static method": ("", "    k = SEAT\n    @staticmethod\n    def of(m):\n        return m.k", "Seats.of(self)"),
+    "in a record": ("class View(NamedTuple):\n    m: Any", "    k = SEAT", "View(self).m.k"),
+    "in a tuple": ("", "    k = SEAT", "(self, 0)[0].k"),
+    "positional": ("", "    k = SEAT\n    def of(self, /):\n        return self.k", "self.of()"),
+    "keyword": ("def of(*, m):\n    return m.k", "    k = SEAT", "of(m=self)"),
+    "suspects": ("", "    k = SEAT\n    def suspects(self, i, j):\n        return self.k > 0", "SEAT"),
+}
+
+
+@pytest.mark.parametrize("case", OWN_VALUES)
+def test_an_old_step_keeps_its_values(upgrade, case):
+    name = upgrade(*seats(*OWN_VALUES[case]))
     assert (sign(name), sign(name, upgrades=0)) == ("✗", "✓")
 
 
+FAULT = "    slips = Param(1)\n    @fault(i=Election.Node{})\n    def slip(self, i{}):\n        pass"
+
+
 @pytest.mark.parametrize(
-    ("top", "members", "seat", "words"),
+    ("top", "members", "words"),
     [
-        ("class Key(Enum):\n    LOCK = SEAT", "    key = Var(Key)", "self.key.value", "its LOCK is gone or differs"),
-        (f"{ASK} = bool(SEAT)", KEEPS_ASK, "int(Ask().high)", "its high is"),
-        (f"K = SEAT\n{ASK}\n    def seat(self):\n        return K", KEEPS_ASK, "self.last.seat()", "its seat is"),
-        ("", "    class Config:\n        seat = SEAT", "self.Config.seat", "its seat is"),
-        ('Mode = Enum("Mode", ["A", "B"][: SEAT + 1])', "    mode = Var(Mode)", "len(Mode) - 1", "Mode gains later"),
-        ("", "    @staticmethod\n    def of(m):\n        return m.seat", "Seats.of(self)", "Seats.of is given the"),
-        ("class View(NamedTuple):\n    m: Any", "", "View(self).m.seat", "View is given the model"),
-        ("", "", "(self, 0)[0].seat", "this expression is given the model"),
-        ("", "    @rule\n    def free(self):\n        self.taken[SEAT] = False", "0", "belongs to no node"),
-        ("", "    def poke(self, j):\n        self.greet(1 - j)", "0", "poke uses the rule greet"),
+        (LOCK, "    key = Var(Key)", "LOCK is gone, or has another value"),
+        ("", "    lease = [Timer(most=2), Var(Range(3))][SEAT]", "a Timer in only one"),
+        ("", "    @rule\n    def free(self):\n        self.taken[SEAT] = False", "belongs to no node"),
+        ("", "    k = SEAT\n    @rule\n    def free(self):\n        self.taken[self.k] = False", "belongs to no node"),
+        ("K = SEAT", "    def reaches(self, i, j):\n        return i >= K", "reaches is a part of the environment"),
+        ("", "    k = Param(SEAT)\n    def reaches(self, i, j):\n        return i >= self.k", "reaches is a part"),
+        ("", "    if SEAT:\n        def term_of(self, i):\n            return i", "only one of them defines term_of"),
+        (f"{ASK}\n    if SEAT:\n        low: bool", KEEPS_ASK, "gains the field low.*\n.*give low a default"),
+        (f"{ASK}\n    if SEAT:\n        low: bool = True", "    asks = Set(Ask)", "a Set, Bag or Fifo holds it"),
     ],
 )
-def test_what_would_change_its_meaning_is_refused(upgrade, top, members, seat, words):
+def test_what_would_change_its_meaning_is_refused(upgrade, top, members, words):
     with pytest.raises(ModelMistake, match=words):
-        check(upgrade(*seats(top, members, seat)))
+        check(upgrade(*seats(top, members, "0")))
+
+
+def test_a_fault_that_gains_a_parameter_is_refused(upgrade):
+    old, new = (seats("", FAULT.format(*more), "0")[0] for more in (("", ""), (", hard=bool", ", hard")))
+    with pytest.raises(ModelMistake, match=r"slip has other parameters.*old\.py.*new\.py"):
+        check(upgrade(old, new))
+
+
+@pytest.mark.parametrize("values", ["Range(3 - SEAT)", 'Enum("By", {"A": 0, "C": 2} | [{}, {"B": 1}][SEAT])'])
+def test_a_fault_strikes_a_node_with_the_values_of_its_version(upgrade, values):
+    members = FAULT.format(f", by_how={values}", ", by_how") + "\n        self.net.send(i, i, Kind.HELLO)"
+    result = check(upgrade(*seats("", members, "0")), options={"exhaustive": True})
+    interpreter = Interpreter(result.model)
+    state = next(interpreter.initial_states())
+    place = [*result.model.variables].index("installed")
+    state = (*state[:place], ("old", "new"), *state[place + 1 :])
+    nodes = [one.step.arguments[0].value for one in interpreter.outcomes(state, ["slip"])]
+    assert (nodes.count(0), nodes.count(1)) == ((3, 2) if "Range" in values else (2, 3))
+
+
+def test_a_step_may_call_the_rule_of_another_node(upgrade):
+    poke = "        self.greet(1 - i)\n        when(not self.taken"
+    assert sign(upgrade(*(edited(text, "        when(not self.taken", poke) for text in seats("", "", "SEAT")))) == "✗"
+
+
+def test_a_step_that_node_0_cannot_take_belongs_to_its_node(upgrade):
+    take = "@rule(i=Election.Node)\n    def take"
+    texts = (edited(text, take, '@rule(i=Range(1, 3), by="i")\n    def take') for text in seats("", "", "SEAT"))
+    assert sign(upgrade(*(edited(text, "1 - i", "0") for text in texts)), n=3, upgrades=1) == "✗"
 
 
 def test_a_step_may_call_a_rule_for_its_own_node(upgrade):

@@ -29,6 +29,7 @@ TOPICS = {
     "Networks": "Network Order FIFO ANY",
     "Steps": "rule timeout restart_timer receive fault when within initial Uniform Weighted",
     "Properties": "invariant reachable step_property temporal refines all_but with_probability_1 left_out LeftOut",
+    "Rolling upgrades": "as_node version_of",
     "Formulas of runs (LTL)": "always eventually always_eventually eventually_always leads_to until weak_until release "
     "next_ implies step atom Formula",
     "Branching-time formulas (CTL)": "recoverable AG AF AX AU EG EF EX EU",

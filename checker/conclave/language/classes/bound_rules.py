@@ -121,7 +121,9 @@ class Rule:
     """The variable that a bounded fault decrements, whether or not its method does so itself."""
     per: FairnessGroup = FairnessGroup.STEP
     handler: Callable[..., Any] | None = None
-    """The ``Actor`` method that the rule wraps, which reports show as its source."""
+    """The method of an ``Actor`` or of a version that the rule wraps, which reports show as its source."""
+    release: str = ""
+    """In an upgrade, the version whose rule it is. A fault that several have is of none."""
     expiry: Expiry | None = None
     """How the rule lets a timeout expire, if it does."""
     delays_timeouts: bool = False

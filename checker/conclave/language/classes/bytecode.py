@@ -27,7 +27,7 @@ _TRUTH_TESTS = ("POP_JUMP", "TO_BOOL", "UNARY_NOT")
 
 def is_environment_class(cls: type) -> bool:
     """Return whether ``cls`` is ``Model`` or one of the built-in environment classes."""
-    return cls.__module__.startswith("conclave.language.")
+    return cls.__module__.startswith(("conclave.language.", "conclave.loading."))
 
 
 def is_user_class(cls: type) -> bool:

@@ -209,6 +209,10 @@ def sent_messages(model: ModelState) -> list[Message]:
     return model._sent
 
 
+def current_state(model: ModelState) -> dict[str, Plain]:
+    return model._state
+
+
 def plain_value(model: ModelState, variable: str) -> Plain:
     """Return the current value of a variable, without a view."""
     return model._state[variable]

@@ -16,6 +16,7 @@ from conclave.language.data.domains import Bound, Domain, Integer, Map, as_domai
 from conclave.language.data.expressions import evaluate
 from conclave.language.data.lifted_bounds import absolute_limit, is_saturated, lifted_spread
 from conclave.language.data.shallow_copy import shallow_copy
+from conclave.language.data.sizes import all_declarations
 from conclave.language.data.types import CounterType, Plain, Type
 
 ENABLED_STEPS = "__enabled__"
@@ -58,7 +59,9 @@ class Counter(Domain[int]):
         self.spread = spread
 
     def resolve(self, known: Mapping[str, Any], model: Any) -> types.Type:
-        effective = self._in_effect(type(model))
+        effective: Domain[Any] = self._in_effect(type(model))
+        if effective is self:
+            effective = self._shared(type(model))
         if effective is not self:
             return effective.resolve(known, model)
 
@@ -90,6 +93,18 @@ class Counter(Domain[int]):
             return False
         parts = vars(declared).get("fields", vars(declared))
         return declared is self or any(map(self._is_part_of, parts.values()))
+
+    def _shared(self, model: type) -> Domain[Any]:
+        """In one version of an upgrade, return the counter that stands for those of this name in all versions."""
+        mix = getattr(model, "__mix__", None)
+        if mix is None:
+            return self
+        declared = (one for _, one in all_declarations(mix) if isinstance(one, Counter))
+        counters = [one for one in declared if one._in_effect(mix) is one]
+        shared = {one.name or one._label(mix): one for one in reversed(counters)}
+        return (
+            self if any(one is self for one in shared.values()) else shared.get(self.name or self._label(model), self)
+        )
 
     def _in_effect(self, model: type) -> Domain[Any]:
         """Return this counter's redeclaration in a subclass, or else the counter itself."""

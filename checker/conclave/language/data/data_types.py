@@ -132,6 +132,10 @@ class ClassType(RecordType):
     cls: type
 
     @cached_property
+    def visible(self) -> tuple[str, ...]:
+        return self.names if self.cls is tuple else field_names(self.cls)
+
+    @cached_property
     def is_frozen(self) -> bool:
         """Whether a value can only be replaced as a whole."""
         return is_frozen(self.cls)

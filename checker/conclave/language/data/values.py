@@ -17,6 +17,7 @@ from conclave.base.numerals import plural
 from conclave.language.data import types
 from conclave.language.data.data_types import ClassType, LiteralType, UnionType, WideSetType
 from conclave.language.data.ever_sent import SentSetType
+from conclave.language.data.translation import with_defaults
 from conclave.language.data.types import Plain, Type
 from conclave.language.steps import exceed_bound, exceed_range
 
@@ -104,7 +105,7 @@ def to_plain(typ: Type, value: Any, is_compared: bool = False) -> Plain:
     A counter above the spread is kept, and puts the step beyond the horizon unless ``is_compared``.
     """
     if isinstance(value, View) and value._type == typ:
-        return value._plain
+        return with_defaults(typ, value._plain)
     if isinstance(typ, types.OptionalType):
         return None if value is None else to_plain(typ.element_type, value, is_compared)
     if isinstance(value, View):
@@ -129,11 +130,11 @@ def to_plain(typ: Type, value: Any, is_compared: bool = False) -> Plain:
             if value.__class__ is variant.cls:
                 return typ.inject(k, to_plain(variant, value, is_compared))
     elif isinstance(typ, ClassType):
-        if issubclass(typ.cls, tuple) and isinstance(value, tuple | list) and len(value) == len(typ.names):
+        if issubclass(typ.cls, tuple) and isinstance(value, tuple | list) and len(value) == len(typ.visible):
             parts = tuple.__iter__(value) if isinstance(value, tuple) else value
-            return _to_plain_record(typ, dict(zip(typ.names, parts, strict=True)), is_compared)
+            return _to_plain_record(typ, dict(zip(typ.visible, parts, strict=True)), is_compared)
         if value.__class__ is typ.cls and typ.cls is not tuple:
-            return _to_plain_record(typ, {name: getattr(value, name) for name in typ.names}, is_compared)
+            return _to_plain_record(typ, {name: getattr(value, name) for name in typ.visible}, is_compared)
     elif isinstance(typ, types.RecordType) and isinstance(value, RecordLiteral):
         return _to_plain_record(typ, vars(value)["fields"], is_compared)
 
@@ -209,9 +210,10 @@ def _to_plain_record(typ: types.RecordType, fields: Mapping[str, Any], is_compar
     for name in fields:
         if name not in typ.names:
             raise ModelFault(f"a record has no field {name}; its fields are {', '.join(typ.names)}")
-    return tuple(
+    plain = tuple(
         to_plain(part, fields[name], is_compared) if name in fields else part.first for name, part in typ.fields
     )
+    return with_defaults(typ, plain) if typ.hidden else plain
 
 
 class View:
@@ -260,12 +262,12 @@ class View:
 
     def __eq__(self, other: object) -> bool:
         try:
-            return bool(self._plain == to_plain(self._type, other, is_compared=True))
+            return bool(with_defaults(self._type, self._plain) == to_plain(self._type, other, is_compared=True))
         except ModelFault:
             return False
 
     def __hash__(self) -> int:
-        return hash(self._plain)
+        return hash(with_defaults(self._type, self._plain))
 
     def __repr__(self) -> str:
         return str(self._type.show(self._plain))
@@ -325,7 +327,7 @@ class RecordView(View):
     __slots__ = ()
 
     def _loose(self) -> Any:
-        return RecordLiteral({name: to_view(part, self._plain[k]) for k, (name, part) in enumerate(self._type.fields)})
+        return RecordLiteral(_visible_fields(self._type, self._plain))
 
     def _place(self, name: str) -> int:
         if name not in self._type.names:
@@ -370,10 +372,15 @@ class InstanceView(RecordView):
 
 
 def _construct(typ: ClassType, plain: Plain) -> Any:
-    parts = (to_view(part, value) for part, value in zip(typ.types, plain, strict=True))
+    parts = _visible_fields(typ, plain)
     if issubclass(typ.cls, tuple):
-        return tuple.__new__(typ.cls, parts)  # Its own __new__ already ran when the value was created.
-    return typ.cls(**dict(zip(typ.names, parts, strict=True)))
+        return tuple.__new__(typ.cls, parts.values())  # Its own __new__ already ran when the value was created.
+    return typ.cls(**parts)
+
+
+def _visible_fields(typ: types.RecordType, plain: Plain) -> dict[str, Any]:
+    parts = {name: to_view(part, value) for (name, part), value in zip(typ.fields, plain, strict=True)}
+    return parts if typ.visible == typ.names else {name: parts[name] for name in typ.visible}
 
 
 def _instance(typ: ClassType, plain: Plain, slot: Slot | None) -> Any:

@@ -1,11 +1,14 @@
 """``Upgrades``: the steps of a rolling upgrade. ``loading/versions/merging.py`` puts the versions beneath them."""
 
+from collections.abc import Mapping
 from enum import Enum
 from typing import Any, ClassVar, Literal, get_args
 
 from conclave.base.numerals import plural
 from conclave.language.data.domains import Bool, Map, Range, Var
+from conclave.language.data.expressions import Expression
 from conclave.language.election import Election
+from conclave.language.faults.version_views import as_version, releases_in
 from conclave.language.params import UNLIMITED, Param
 from conclave.language.rules import fault, when
 
@@ -31,9 +34,60 @@ def all_follow(m: Election) -> bool:
     return not m.announces() or all(m.leader_of(i) == j for j in m.Node if m.is_leader(j) for i in m.Node)
 
 
-def _single_rollbacks(m: Any) -> int:
+def _single_rollbacks(values: Mapping[str, Any]) -> int:
     """If all nodes stop first, none starts again until all have gone back."""
-    return int(m.rollbacks * (m.n if m.rollout == Rollout.ALL_STOP_FIRST else 1))
+    return int(values["rollbacks"] * (values["n"] if values["rollout"] == Rollout.ALL_STOP_FIRST else 1))
+
+
+def starts_in_rollout(values: Mapping[str, Any], versions: int) -> int:
+    """Return how often nodes may be stopped and started, with these parameters and so many versions."""
+    rollbacks = _single_rollbacks(values)
+    upgrades = values["n"] * (versions - 1) + rollbacks
+    return int(rollbacks + (upgrades if values["upgrades"] == UNLIMITED else min(upgrades, values["upgrades"])))
+
+
+def version_of(m: Any, i: int) -> str:
+    """Return the version that a node runs in a rolling upgrade: ``"old"``, ``"second"`` and so on, or ``"new"``.
+
+    m: the model. If it is checked alone, all nodes are ``"new"``.
+    i: the node.
+
+    Example, in a model::
+
+        @invariant
+        def leaders_are_new(self):
+            return all(version_of(self, i) == "new" for i in self.Node if self.leads[i])
+    """
+    for release in releases_in(m)[:-1]:
+        if m.installed[i] == release:
+            return release
+    return "new"
+
+
+def as_node[M](m: M, i: int) -> M:
+    """Return the model as a node sees it in a rolling upgrade, with the helpers and parameters of its version.
+
+    m: the model. If it is checked alone, the result is the model itself.
+    i: the node.
+
+    Example, in a model::
+
+        def may_lead(self, i):
+            return self.is_alive(i)
+
+        @invariant
+        def leaders_may_lead(self):
+            return all(as_node(self, i).may_lead(i) for i in self.Node if self.leads[i])
+    """
+    mix: Any = m
+    view: M = as_version(m, "new")
+    for release in releases_in(m)[:-1]:
+        if mix.installed[i] == release:
+            view = as_version(m, release)
+    return view
+
+
+_ROLLBACKS: Any = Expression(_single_rollbacks, "rollbacks")
 
 
 class Upgrades(Election):
@@ -43,6 +97,8 @@ class Upgrades(Election):
     """
 
     __neighbors__: ClassVar[tuple[tuple[str, str], ...]] = ()
+    __views__: ClassVar[Mapping[str, Any]]
+    """By release, the class by which a version's code sees the mix; see ``loading/versions/views.py``."""
 
     upgrades = Param(UNLIMITED, "upgrades in a run, of all nodes together", least=0, unlimited=True)
     rollbacks = Param(0, "rollbacks in a run, of all nodes together", least=0)
@@ -51,7 +107,7 @@ class Upgrades(Election):
     installed = Map(Election.Node, Release, initial="old")
     is_stopped = Map(Election.Node, Bool)
     upgrades_left = Var(Range(lambda m: max(m.upgrades, 0) + 1), initial=lambda m: max(m.upgrades, 0))
-    rollbacks_left = Var(Range(lambda m: _single_rollbacks(m) + 1), initial=_single_rollbacks)
+    rollbacks_left = Var(Range(_ROLLBACKS + 1), initial=_ROLLBACKS)
     # A stop and a start borrow one more from these budgets, so that they have all effects of a crash and a restart.
     crashes_left = Var(Range(lambda m: max(m.crashes, 0) + 2), initial=lambda m: max(m.crashes, 0))
     restarts_left = Var(Range(lambda m: max(m.restarts, 0) + 2), initial=lambda m: max(m.restarts, 0))
@@ -123,6 +179,8 @@ class Upgrades(Election):
         rollbacks = f"at most {plural(self.rollbacks, 'rollback')}"
         return [f"{upgrades} {self.rollout.value}"] * (self.upgrades != 0) + [rollbacks] * (self.rollbacks != 0)
 
-    def __runs__(self, i: Any, release: str) -> bool:
-        """Return whether a process is a node with this version."""
-        return i in self.Node and self.installed[i] == release
+    def __as_instance_of__(self, cls: type) -> Any:
+        """Return an instance of the class of the mix, or of that of a version, which shares all state with this one."""
+        other: Any = object.__new__(cls)
+        object.__setattr__(other, "__dict__", vars(self))
+        return other

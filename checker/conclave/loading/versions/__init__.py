@@ -3,17 +3,17 @@
 ``old_tree.py`` unpacks a revision, and loads a model from it. ``git.py`` runs Git.
 
 A *rolling upgrade* is an ordinary model with the name ``OLD -> NEW``, which ``names.py`` loads. So every command and
-every engine checks it; no engine knows of versions. ``merging.py`` derives its class from three parts:
+every engine checks it; no engine knows of versions. Each version is loaded as it is alone, and nothing edits it.
 
-* ``Upgrades`` (``language/faults/upgrades.py``) has the version of each node, and the steps that stop and start it.
-* The newest version is used as it is.
-* Each older one is executed again by ``copying.py``, with a suffix for each method and parameter that a later version
-  has, too. ``renaming.py`` finds these names in its source. So a step keeps the helpers of its own version.
-
-``dispatch.py`` writes the few methods that choose by the version of a node. The versions share variables and types by
-name (``shared_types.py``), and ``growth.py`` refuses those that differ in more than new kinds of values. ``uses.py``
-refuses code whose meaning the mix would change.
-
-The compiler reads the text of each function, so the changed texts live in ``linecache``. Their lines keep their
-numbers, and their paths are other spellings of the user's files.
+* ``merging.py`` derives the class of this *mix*. ``Upgrades`` (``language/faults/upgrades.py``) gives it the version of
+  each node, and the steps that stop and start a node. Its rules and hooks (``language/faults/upgrade_steps.py``) look
+  at the version of their process, and call that version's own function.
+* That function gets a *view* as its ``self`` (``views.py``): an instance of its own class, on the shared state. The
+  compiler looks members up in the same class (``semantics/compiler/versions.py``).
+* ``mix.py`` binds the mix. Variables are shared by name, and have the type of the newest version. ``seen_types.py``
+  derives the types by which an earlier one sees them, or refuses.
+* The mix runs only one version of the environment, and of a rule without a node. ``sameness.py`` requires that these
+  mean the same in all.
+* ``dropping.py`` finds the messages that a version can never take.
+* ``audit.py`` compares the steps that the interpreter takes with those of each class alone.
 """

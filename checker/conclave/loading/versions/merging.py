@@ -1,148 +1,256 @@
-"""Derives the class of a rolling upgrade from its versions, or refuses to mix them.
+"""Derives the class of a rolling upgrade from the classes of its versions, or refuses to mix them.
 
-``Merge`` first compares the versions in pairs, then copies the older ones, and stacks three classes: one with all
-versions as its bases, one with the methods that choose by a node's version, and ``Upgrades`` on top.
+The class inherits the newest version. It gains the variables of the others, their parameters under names of their own,
+and a rule for each of their rules, which calls the version's own function on its *view* (``views.py``).
 """
 
-import inspect
-from collections.abc import Iterator, Mapping, Sequence
-from copy import copy as shallow_copy
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import replace
+from functools import cached_property
 from itertools import combinations, pairwise
-from typing import Any
+from types import FunctionType
+from typing import TYPE_CHECKING, Any
 
 from conclave.base.errors import ModelMistake, UsageError
-from conclave.language.classes.bound_rules import Rule
-from conclave.language.classes.marks import INITIAL, marked_names
-from conclave.language.classes.referenced_names import names_in, reachable_names
+from conclave.language.classes.bytecode import is_environment_class
+from conclave.language.classes.marks import DECLARES_NOTHING, INITIAL, RULE_MARK, STANDS_FOR, mark_value
+from conclave.language.classes.referenced_names import reachable_names
 from conclave.language.classes.time_inference import own_times
 from conclave.language.data.domains import Domain
+from conclave.language.data.expressions import Expression
 from conclave.language.data.sizes import size_overrides
 from conclave.language.data.variant import AS_WRITTEN, variant_of
 from conclave.language.election import Election
+from conclave.language.faults.fault_bounds import budget_parameter, is_self_limiting
+from conclave.language.faults.upgrade_steps import drop_of, fault_of, hook_of, no_effect, of_version, step_of
 from conclave.language.faults.upgrades import Upgrades, all_follow
 from conclave.language.model import Model
+from conclave.language.network import Network
 from conclave.language.params import TIME_UNIT, Parameter
 from conclave.language.party import Parties
-from conclave.language.rules import DEFAULT_FAIRNESS, RuleKind
-from conclave.loading.versions.copying import HOOKS, Copy
-from conclave.loading.versions.dispatch import chosen_method, dropping_rules, guarded_rules
-from conclave.loading.versions.growth import Difference, differences
-from conclave.loading.versions.shared_types import syntax_of
-from conclave.loading.versions.uses import require_calls_for_own_node
+from conclave.language.rules import DEFAULT_FAIRNESS, receive
+from conclave.loading.versions.audit import VersionAudit, versions_alone
+from conclave.loading.versions.mix import Mix
 from conclave.loading.versions.version import Version, conflict
+from conclave.loading.versions.views import OwnParameters, View
 from conclave.semantics.interpreter.subject import Traits
 
-MERGE = "__merge__"
-"""The attribute of the class of an upgrade that holds its ``Merge``."""
+if TYPE_CHECKING:
+    from conclave.loading.versions.dropping import Dropped
+
+_HOOKS = (
+    *("is_leader", "leader_of", "term_of", "is_rightful", "forget", "wake", "suspects"),
+    *("forget_party", "wake_party"),
+)
+"""Each is asked of one node or party, whose version answers."""
+_OF_NEWEST = (
+    *("can_elect", "can_hear", "announces", "takes_turns", "has_ended"),
+    *("check_parameters", "check_environment"),
+)
+"""The versions may differ in these, which belong to the question that is asked of the mix."""
+_OPTIONAL_HOOKS = ("is_hung", "is_paused", "never_returns", "reaches")
 
 
 class Merge:
-    """The versions of an upgrade, the oldest first, and its ``model``."""
+    """The versions of an upgrade, the oldest first, and its ``model``.
+
+    steps: for each rule of the mix that a version has written, that version and its own name for the rule.
+    drops: for each rule that drops messages, its release and its network.
+    """
 
     def __init__(self, versions: Sequence[Version]) -> None:
         self.versions = versions
         for version in versions:
             _require_plain_election(version)
-            require_calls_for_own_node(version)
         for earlier, later in combinations(versions, 2):
-            _require_same_settings(earlier, later)
-            _require_growth(earlier, later, earlier.default, later.default, has_defaults=True)
-        self._copies: list[Copy] = []
-        for k in reversed(range(len(versions) - 1)):
-            self._copies.append(Copy(versions[k], versions[k + 1 :], self._copies))
+            _require_same_kinds(earlier, later)
+        self.steps: dict[str, tuple[Version, str]] = {}
+        self.drops: dict[str, tuple[str, str]] = {}
+        self.dropped: dict[tuple[str, str], dict[str, Dropped]] = {}
         self.model = self._derive()
 
     def parameter(self, version: Version, name: str) -> str:
-        """Return what the upgrade calls a parameter of a version."""
-        copy = self._copy_of(version)
-        return name if copy is None else copy.name_of(name)
+        """Return what the upgrade calls a parameter or a rule of a version."""
+        later = self.versions[self.versions.index(version) + 1 :]
+        budgets = (budget_parameter(fault, version.model.declared_parameters) for fault in self.shared_faults)
+        is_taken = any(name in other.members for other in later) and not version.is_of_environment(name)
+        return f"{name}_in_{version.release}" if is_taken and name not in budgets else name
 
-    def _copy_of(self, version: Version) -> Copy | None:
-        return next((copy for copy in self._copies if copy.version is version), None)
+    @cached_property
+    def hooks(self) -> list[str]:
+        return [name for name in _HOOKS if any(name in version.members for version in self.versions)]
+
+    @cached_property
+    def shared_faults(self) -> dict[str, list[Version]]:
+        """The faults of a process that several versions have, with these. Each stays one rule, with one budget."""
+        names = (name for one in self.versions for name in one.rules if one.subject(name) is not None)
+        having = {name: [one for one in self.versions if one.is_fault(name)] for name in names}
+        return {name: versions for name, versions in having.items() if len(versions) > 1}
+
+    def shared_code(self, earlier: Version, later: Version) -> Iterator[tuple[str, str, str]]:
+        """Yield each member of which the mix runs only one version, with the problem and the remedy if it differs."""
+        for name, member in {**earlier.members, **later.members}.items():
+            if name in earlier.rules and name in later.rules and earlier.subject(name) is None:
+                remedy = "give it a parameter for the node that takes the step, or make it the same in both"
+                yield name, f"the rule {name} or what it reads differs, but belongs to no node", remedy
+            is_free = name in (*_HOOKS, *_OF_NEWEST) or name.startswith("__")
+            is_called = name in _OPTIONAL_HOOKS or earlier.is_of_environment(name) or later.is_of_environment(name)
+            if isinstance(member, FunctionType | property | None) and is_called and not is_free:
+                problem = f"{name} is a part of the environment, and differs in its code or in what it reads"
+                yield name, problem, f"give both the same {name}"
 
     def _derive(self) -> type[Election]:
-        newest = self.versions[-1].model
-        like_newest = {name: vars(newest)[name] for name in ("__module__", "__firstlineno__") if name in vars(newest)}
-        variables = {name: variable for copy in self._copies for name, variable in copy.variables.items()}
-        bases = newest, *(copy.model for copy in self._copies)
-        declared: dict[str, Any] = variables | dict(self._times()) | dict.fromkeys(self._later_conditions())
-        declared["claims"] = inspect.getattr_static(newest, "claims")  # else an older one would hide the default
-        united = type(newest.__name__, bases, like_newest | declared)
-        merged = type(newest.__name__, (united,), like_newest | dict(self._methods(united)))
-
-        def check_environment(model: Any) -> None:
-            merged.check_environment(model)  # type: ignore[attr-defined]
-            if variant_of(model) == AS_WRITTEN and not size_overrides(model):
-                self._check_versions(model.parameters)
-
-        releases = tuple(version.release for version in self.versions)
-        body = {
-            "__doc__": f"A rolling upgrade to {newest.__name__}.",
-            "__neighbors__": tuple(pairwise(releases)),
-            "__switched_off__": lambda model: [*self._switched_off(model)],
-            "check_environment": check_environment,
-            MERGE: self,
-        }
-        if newest.leader_of is not Election.leader_of:
-            body["__all_follow__"] = all_follow
-        return type(newest.__name__, (Upgrades, merged), like_newest | body)
-
-    def _methods(self, united: Any) -> Iterator[tuple[str, Any]]:
         versions = self.versions
-        for k, version in enumerate(versions):
-            copy = self._copy_of(version)
-            base, names = (version.model, {}) if copy is None else (copy.model, copy.names)
-            yield from guarded_rules(version, base, names, versions[k + 1 :])
-            yield from dropping_rules(version, versions, self._copies, united)
-        faults = (name for one in versions for name, rule in one.rules.items() if _is_own_fault(one, rule))
-        hooks = (name for name in HOOKS if any(name in version.members for version in versions))
-        for name in dict.fromkeys([*hooks, *faults]):
-            if (method := chosen_method(name, versions, self._copies)) is not None:
-                yield name, method
+        newest = versions[-1].model
+        views: dict[str, Any] = {}
+        common = {name: vars(newest)[name] for name in ("__module__", "__firstlineno__") if name in vars(newest)}
+        common |= {"__views__": views, "__neighbors__": tuple(pairwise(one.release for one in versions))}
+        common |= {name: self._hook(name) for name in self.hooks}
+        if newest.leader_of is not Election.leader_of:
+            common["__all_follow__"] = all_follow
 
-    def _times(self) -> Iterator[tuple[str, Parameter]]:
-        """Yield the parameters that are times, marked so. Their inference does not see through the choice of a rule."""
+        body = {**dict(self._declarations()), **dict(self._parameters()), **dict(self._conditions())}
+        body |= dict(self._rules())
+        body |= {
+            "__doc__": f"A rolling upgrade to {newest.__name__}.",
+            "__merge__": self,
+            "__alone__": versions_alone,
+            "__version_audit__": VersionAudit,
+            "check_parameters": self._check_parameters(),
+        }
+        environments = {base: None for one in versions for base in one.model.__mro__ if is_environment_class(base)}
+        others = [base for base in environments if not issubclass(newest, base)]
+        others = [base for base in others if not any(base in heir.__mro__[1:] for heir in others)]
+        bases: tuple[Any, ...] = Mix, newest, *others, *(code for version in versions for code in _code_of(version))
+        model: Any = type(newest.__name__, bases, common | body)
+
+        for version in versions:
+            names = {name: self.parameter(version, name) for name in version.parameters}
+            own = {"__version__": version, "__release__": version.release, "__names__": names, "__mix__": model}
+            own |= {"__module__": version.model.__module__}
+            views[version.release] = type(version.model.__name__, (View, version.model), common | own)
+            views[version.release].declared_parties = model.declared_parties
+        mix: type[Election] = model
+        return mix
+
+    def _hook(self, name: str) -> Callable[..., Any]:
+        methods = ((version.release, getattr(version.model, name)) for version in self.versions)
+        hook = hook_of([(release, no_effect if one is vars(Model).get(name) else one) for release, one in methods])
+        return _named(hook, name, getattr(self.versions[-1].model, name))
+
+    def _declarations(self) -> Iterator[tuple[str, Any]]:
+        """Yield the variables, parties and settings of the environment that only earlier versions have."""
+        newest = self.versions[-1]
+        for version in self.versions[:-1]:
+            for name, member in version.members.items():
+                is_setting = name in version.model.declared_parameters and version.is_of_environment(name)
+                if (version.declares(name) or is_setting) and not hasattr(newest.model, name):
+                    yield name, member
+
+    def _parameters(self) -> Iterator[tuple[str, Parameter]]:
         for version in self.versions:
-            copy = self._copy_of(version)
-            for name in sorted(own_times(version.model) & {*version.parameters}):
-                own = self.parameter(version, name)
-                parameter = shallow_copy(getattr(version.model if copy is None else copy.model, own))
-                parameter.time = True
-                yield own, parameter
+            times = own_times(version.model)  # their inference does not see through the choice of a rule
+            for name in version.parameters:
+                parameter = version.members[name].renamed(self.parameter(version, name))
+                parameter.time = True if name in times else parameter.time
+                yield parameter.name, parameter
 
-    def _later_conditions(self) -> Iterator[str]:
-        """Yield the ``@initial`` conditions of later versions on variables that begin as the oldest has them."""
+    def _conditions(self) -> Iterator[tuple[str, Any]]:
+        """Yield the ``@initial`` conditions, except those of later versions on what begins as in the oldest."""
         first = self.versions[0].model.declared_variables.keys()
-        for version in self.versions[1:]:
-            for name in marked_names(version.model, INITIAL):
-                names = set(names_in(version.function(name).__code__))
-                if name in version.members and not first.isdisjoint(names | reachable_names(version.model, names)):
-                    yield self.parameter(version, name)
-
-    def _switched_off(self, model: Any) -> Iterator[str]:
         for version in self.versions:
-            if "__switched_off__" in version.members:
-                copy = self._copy_of(version)
-                owner = version.model if copy is None else copy.model
-                rules = getattr(owner, self.parameter(version, "__switched_off__"))(model)
-                yield from (self.parameter(version, rule) for rule in rules)
+            for name in version.model.initial_names:
+                condition = None
+                if version is self.versions[0] or first.isdisjoint(reachable_names(version.model, [name])):
+                    function = version.function(name)
+                    condition = _named(of_version(version.release, function), name, function)
+                    setattr(condition, INITIAL, mark_value(version.model, name))
+                if not version.is_of_environment(name):
+                    yield self.parameter(version, name), condition
 
-    def _check_versions(self, values: Mapping[str, Any]) -> None:
-        """Bind each version alone, which checks its parameters, and compare the types that they lead to."""
-        alone = {}
+    def _rules(self) -> Iterator[tuple[str, Callable[..., Any]]]:
         for version in self.versions:
-            own = {name: values[self.parameter(version, name)] for name in version.parameters}
-            shared = {name: values[name] for name in ("n", "latency") if name in version.model.declared_parameters}
-            try:
-                alone[version] = version.model(**shared, **own)
-            except UsageError as refusal:
-                raise UsageError(f"the {version.release} version: {refusal}") from None
-        for earlier, later in combinations(self.versions, 2):
-            _require_growth(earlier, later, alone[earlier], alone[later], has_defaults=False)
+            later = self.versions[self.versions.index(version) + 1 :]
+            for name in version.rules:
+                having = self.shared_faults.get(name, ())
+                is_shared = version in having or version.subject(name) is None
+                if not (is_shared and any(name in other.rules for other in later)):
+                    known_as = name if version in having else self.parameter(version, name)
+                    self.steps[known_as] = version, name
+                    yield known_as, self._rule(version, name, having if version in having else [version])
+
+        networks = {name: member for one in self.versions for name, member in one.members.items()}
+        for network, declaration in networks.items():
+            for version in self.versions if isinstance(declaration, Network) else ():
+                name = f"drop_unknown_{network}_in_{version.release}"
+                self.drops[name] = version.release, network
+                yield name, receive(declaration)(_named(drop_of(version.release, network), name, None))
+
+    def _rule(self, version: Version, name: str, having: Sequence[Version]) -> Callable[..., Any]:
+        subject = version.subject(name)
+        if subject is None:
+            step = of_version(version.release, version.function(name))
+        else:
+            steps = [(one.release, step_of(one.release, name, one.function(name), subject)) for one in having]
+            step = steps[0][1] if len(steps) == 1 else fault_of(steps, subject)
+        mark = mark_value(version.model, name)
+        setattr(step, RULE_MARK, replace(mark, after=self._duration(version, mark.after)))
+        setattr(step, STANDS_FOR, (version.model, name))
+        return _named(step, name, version.function(name))
+
+    def _duration(self, version: Version, after: Any) -> Any:
+        """Return an ``after=`` that reads the members of its version."""
+        if isinstance(after, FunctionType):
+            return of_version(version.release, after)
+        if isinstance(after, Expression):
+            names = {name: self.parameter(version, name) for name in version.parameters}
+            count = len(self.versions)
+            return Expression(lambda values: after.compute(OwnParameters(values, names, count)), after.text)
+        return tuple(self._duration(version, end) for end in after) if isinstance(after, tuple | list) else after
+
+    def _check_parameters(self) -> Callable[[Any], None]:
+        def check_parameters(model: Any) -> None:
+            if variant_of(model) == AS_WRITTEN and not size_overrides(model):
+                for version in self.versions:
+                    self._require_valid(version, model.parameters)
+                model.__check_versions__()
+
+        return check_parameters
+
+    def _require_valid(self, version: Version, values: dict[str, Any]) -> None:
+        own = {name: values[self.parameter(version, name)] for name in version.parameters}
+        shared = {name: values[name] for name in ("n", "latency") if name in version.model.declared_parameters}
+        try:
+            version.model(**shared, **own)
+        except UsageError as refusal:
+            raise UsageError(f"the {version.release} version: {refusal}") from None
 
 
-def _is_own_fault(version: Version, rule: Rule) -> bool:
-    return rule.kind is RuleKind.FAULT and rule.expiry is None and not version.is_of_environment(rule.method)
+def _named(function: Callable[..., Any], name: str, written: Any) -> Callable[..., Any]:
+    """Let reports take a function of the mix for the one that the user has written."""
+    function.__name__ = name
+    if written is not None:
+        function.__doc__ = written.__doc__
+        function.__module__ = written.__module__
+    return function
+
+
+def _code_of(version: Version) -> Iterator[type]:
+    """Yield a class with the code of each of the version's own, for the analyses that read all bases of a model.
+
+    These come last among the bases of the mix, where they hide nothing. The second name of a method is for those
+    analyses that skip what is hidden.
+    """
+    for base in reversed(version.classes):
+        members = {
+            name: member
+            for name, member in vars(base).items()
+            if not isinstance(member, Domain | Expression | Parties | None)
+            and (name == "__assumes__" or not name.startswith("__"))
+            and (callable(member) or not version.is_of_environment(name))
+        }
+        aliases = {f"{name} of {version.release}": one for name, one in members.items() if callable(one)}
+        yield type(base.__name__, (), members | aliases | {"__module__": base.__module__, DECLARES_NOTHING: True})
 
 
 def _require_plain_election(version: Version) -> None:
@@ -171,54 +279,29 @@ def _reject_member(version: Version, name: str) -> None:
     raise ModelMistake(f"an upgrade needs the name {name} for itself", "choose another", version.position(name))
 
 
-def _require_same_settings(earlier: Version, later: Version) -> None:
+def _require_same_kinds(earlier: Version, later: Version) -> None:
+    """Compare what does not depend on the parameters."""
     for name, word in ((TIME_UNIT, TIME_UNIT), (DEFAULT_FAIRNESS, "fair=")):
         if getattr(earlier.model, name, None) != getattr(later.model, name, None):
             raise conflict(f"their {word} differs", "give both the same", name, earlier, later)
-    if ("leader_of" in earlier.members) != ("leader_of" in later.members):
-        raise conflict("only one of them defines leader_of", "define it in both", "leader_of", earlier, later)
-    for name in (name for name, rule in earlier.rules.items() if name in later.rules and rule.subject is None):
-        is_alike = syntax_of(earlier.function(name)) == syntax_of(later.function(name))
-        if not is_alike and earlier.actor(name) is None:
-            remedy = "give it a parameter for the node that takes the step, or make it the same in both"
-            raise conflict(f"the rule {name} differs, but belongs to no node", remedy, name, earlier, later)
-
-
-def _require_growth(earlier: Version, later: Version, old: Model, new: Model, has_defaults: bool) -> None:
-    """Compare the variables and types of one name. With ``has_defaults``, a parameter may yet make them equal."""
+    for name in ("leader_of", "term_of"):
+        if (name in earlier.members) != (name in later.members):
+            raise conflict(f"only one of them defines {name}", "define it in both", name, earlier, later)
     for name in filter(earlier.declares, earlier.members):
-        is_party = isinstance(earlier.members[name], Parties)
-        if not later.declares(name) or is_party or not isinstance(earlier.members[name], Domain):
-            continue
-        is_network = name in old.networks and name in new.networks
-        pair = [one.networks[name].carries if is_network else _type_of(one, name) for one in (old, new)]
-        found = differences(*pair)
-        if is_network:
-            found += (Difference(f"the networks differ in {key}", True) for key in _differences(old, new, name))
-        elif name in old.variables and _initial(earlier, name) is None and len({t.show(t.first) for t in pair}) > 1:
-            found.append(Difference("it begins with the first value of its type, which differs", True))
-        for difference in (one for one in found if not (has_defaults and one.is_of_size)):
-            remedy = "a type may only gain members or classes at its end; give anything else a new name"
-            raise conflict(f"{name} has two types: {difference.text}", remedy, name, earlier, later)
+        kinds = [[isinstance(one.members.get(name), kind) for kind in (Parties, Network)] for one in (earlier, later)]
+        if hasattr(later.model, name) and not (later.declares(name) and kinds[0] == kinds[1]):
+            problem = f"{name} is a variable or a party in one, and something else in the other"
+            raise conflict(problem, "rename one of them", name, earlier, later)
+    for name in (name for name in earlier.rules if name in later.rules):
+        if (earlier.subject(name) is None) != (later.subject(name) is None):
+            raise conflict(f"{name} is a node's step in only one", "rename one of them", name, earlier, later)
+        if earlier.is_fault(name) and later.is_fault(name) and _fault_form(earlier, name) != _fault_form(later, name):
+            problem = f"the fault {name} has other parameters, or another kind of budget"
+            raise conflict(problem, "give both the same, or one of them another name", name, earlier, later)
 
 
-def _type_of(model: Model, name: str) -> Any:
-    return (
-        model.variables[name]
-        if name in model.variables
-        else getattr(type(model), name).resolve(model.parameters, model)
-    )
-
-
-def _differences(old: Model, new: Model, network: str) -> Iterator[str]:
-    """A handler without ``at=`` serves all receivers that no other names, so these names must agree, too."""
-    for key in ("capacity", "is_open", "order", "losses", "duplicates", "node"):
-        if len({str(getattr(one.networks[network], key)) for one in (old, new)}) > 1:
-            yield key
-    served = [{i for rule in one.rules if rule.network == network for i in rule.receivers or ()} for one in (old, new)]
-    if served[0] != served[1]:
-        yield "the at= of their handlers"
-
-
-def _initial(version: Version, name: str) -> object:
-    return getattr(version.members[name], "initial", None)
+def _fault_form(version: Version, name: str) -> tuple[object, ...]:
+    rule = version.rules[name]
+    budget = budget_parameter(name, version.model.declared_parameters)
+    is_counted = budget is not None and not is_self_limiting(version.model, name, budget)
+    return [(one.name, one.is_random) for one in rule.parameters], rule.actor, rule.subject, budget, is_counted

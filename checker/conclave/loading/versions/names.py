@@ -4,8 +4,7 @@ import atexit
 import os
 from collections.abc import Mapping, Sequence
 from contextlib import ExitStack
-from functools import cache, partial
-from pathlib import Path
+from functools import cache
 from typing import Any
 
 from conclave.base.errors import UsageError
@@ -13,8 +12,8 @@ from conclave.language.election import Election
 from conclave.language.faults.upgrades import RELEASES, releases_of
 from conclave.language.model import Model
 from conclave.loading.versions.git import git
-from conclave.loading.versions.merging import MERGE, Merge
-from conclave.loading.versions.old_tree import Finder, ModelVersion, OldTree, load_version, root_of_repository
+from conclave.loading.versions.merging import Merge
+from conclave.loading.versions.old_tree import Finder, ModelVersion, load_version, root_of_repository
 from conclave.loading.versions.paths import ARROW, names_revision, split_revision
 from conclave.loading.versions.version import Version
 
@@ -50,22 +49,13 @@ def _of_revision(name: str, find_model: Finder, commit: str, path: str) -> Model
 def merged(*versions: ModelVersion) -> type[Election]:
     if not 2 <= len(versions) <= len(RELEASES):
         raise UsageError(f"an upgrade has from 2 to {len(RELEASES)} versions, not {len(versions)}")
-    parts = zip(versions, releases_of(len(versions)), strict=True)
     models: list[Any] = [version.model for version in versions]
-    return Merge([Version(models[k], name, partial(_shown, one.tree)) for k, (one, name) in enumerate(parts)]).model
-
-
-def _shown(tree: OldTree | None, file: str) -> str:
-    """Return a file of a revision as a path that reads like ``main:locks.py``."""
-    if tree is None or not Path(file).is_relative_to(tree.folder):
-        return file
-    present = tree.root / Path(file).relative_to(tree.folder)
-    return os.path.join(os.getcwd(), f"{tree.revision}:{os.path.relpath(present)}")
+    return Merge([*map(Version, models, releases_of(len(versions)))]).model
 
 
 def upgrade_parameters[T](model: type[Model], shared: Mapping[str, T], own: Sequence[Mapping[str, T]]) -> dict[str, T]:
     """Return the parameters of an upgrade from those for all versions, and those for each. Raise ``UsageError``."""
-    merge: Merge = getattr(model, MERGE)
+    merge: Merge = vars(model)["__merge__"]
     values = dict(shared)
     for version, given in zip(merge.versions, own, strict=True):
         for name in given.keys() - {*version.parameters}:

@@ -20,7 +20,7 @@ from tempfile import TemporaryDirectory
 from types import ModuleType
 from typing import Any
 
-from conclave.base.errors import ModelMistake, UsageError
+from conclave.base.errors import REVISION_FOLDERS, ModelMistake, UsageError
 from conclave.base.sent_files import PACKAGE
 from conclave.language.model import Model
 from conclave.language.parameter_text import instantiate, parameters_from_table, parse_parameters
@@ -149,6 +149,7 @@ def old_tree(revision: str, root: Path) -> Iterator[OldTree]:
     with TemporaryDirectory(prefix="conclave-") as directory:
         tree = OldTree(revision, root, Path(directory).resolve())
         unpack(root, revision, tree.folder)
+        REVISION_FOLDERS[tree.folder] = revision, root
         with closing(tree):
             yield tree
 

@@ -19,12 +19,17 @@ from conclave.language.data.data_types import ClassType, WideSetType
 from conclave.language.diagnostics.source_positions import is_environment_file
 from conclave.semantics.compiler.conversion import (
     ConversionError,
+    are_one_enum,
+    are_one_record,
+    common_type,
+    convert,
     count_present,
     elements_of,
     has_bit,
     is_int_enum,
     possible_ordinals,
     set_type,
+    with_defaults,
 )
 from conclave.semantics.compiler.evaluator import Evaluator
 from conclave.semantics.compiler.kinds import (
@@ -126,7 +131,7 @@ def _identical(evaluator: Evaluator, a: Any, b: Any, node: Node) -> Expr:
         return equal(evaluator, a, b, node)
 
     type_a, type_b = (base_type(arg) for arg in (a, b))
-    if isinstance(type_a, types.EnumType | types.BoolType) and type_a == type_b:
+    if type_a == type_b == types.BoolType() or are_one_enum(type_a, type_b):
         return equal(evaluator, a, b, node)
     if types.BoolType() in (type_a, type_b):
         return evaluator.terms.false
@@ -297,6 +302,9 @@ def equal(evaluator: Evaluator, a: Any, b: Any, node: Node) -> Expr:
     if isinstance(a, Cases) or isinstance(b, Cases):
         return evaluator.test_pairs(a, b, lambda x, y: equal(evaluator, x, y, node), node)
 
+    if type(a) is type(b) is Value and are_one_enum(a.type, b.type):
+        return terms.eq(*(convert(terms, side, common_type(a, b)).leaf for side in (a, b)))
+
     # Equality is symmetric, so the tests below need to know only one order: None on the right, a Value on the left.
     if is_none(a) or (isinstance(b, Value) and not isinstance(a, Value)):
         a, b = b, a
@@ -423,13 +431,16 @@ def _equal_values(evaluator: Evaluator, a: Value, b: Value, node: Node) -> Expr:
         return _equal_sequences(evaluator, a, b, node)
     if isinstance(type_a, types.CounterType) or isinstance(type_b, types.CounterType):
         return terms.eq(*comparable_pair(evaluator, a, b, node))
+    if type_a == type_b and types.hides_fields(type_a):
+        a, b = (with_defaults(terms, side) for side in (a, b))
     if (type_a == type_b and not type_a.holds_queue) or (has_type(a, types.IntType) and has_type(b, types.IntType)):
         return _same_leaves(evaluator, a, b)
 
     if isinstance(type_a, ClassType) and isinstance(type_b, ClassType):
         return equal(evaluator, to_instance(terms, a), to_instance(terms, b), node)
-    if type(type_a) is types.RecordType and type(type_b) is types.RecordType and type_a.names == type_b.names:
-        return terms.and_(*(equal(evaluator, field_of(a, k), field_of(b, k), node) for k in range(len(type_a.names))))
+    if type(type_a) is types.RecordType and type(type_b) is types.RecordType and are_one_record(type_a, type_b):
+        fields = ((field_of(a, type_a.names.index(n)), field_of(b, type_b.names.index(n))) for n in type_a.visible)
+        return terms.and_(*(equal(evaluator, x, y, node) for x, y in fields))
     if isinstance(type_a, types.MapType) and type_a == type_b:
         parts = zip(map_values(a), map_values(b), strict=True)
         return terms.and_(*(equal(evaluator, x, y, node) for x, y in parts))

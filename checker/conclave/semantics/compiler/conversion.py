@@ -9,7 +9,7 @@ leaves.
 collections of one kind, and otherwise keeps them apart as ``Cases``.
 """
 
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from functools import reduce
 from itertools import product, zip_longest
 from typing import Any
@@ -47,9 +47,11 @@ from conclave.semantics.compiler.typed_values import (
     first_value,
     from_plain,
     integer,
+    map_values,
     ordinal_of,
     scalar_index,
     unwrap,
+    variants_of,
 )
 from conclave.semantics.transitions.expr import Expr, Terms
 
@@ -171,6 +173,8 @@ def _join_types(a: Type, b: Type) -> Type:
         return types.IntType(min(a.least, b.least), max(a.most, b.most))
     if isinstance(a, types.CounterType) and isinstance(b, types.CounterType) and a.is_comparable_to(b):
         return a if a.spread > b.spread else b
+    if are_one_enum(a, b):
+        return max(a, b, key=lambda enum: len(getattr(enum, "listed", ())))
     if isinstance(a, types.SetType) and isinstance(b, types.SetType) and LocalSetType in (type(a), type(b)):
         if type(a) is not type(b):
             raise ConversionError(_SETS_DIFFER)
@@ -244,7 +248,7 @@ def convert(terms: Terms, value: Any, to_type: Type, check: CheckCallback = _alw
     """
     if isinstance(value, Value):
         if value.type is to_type or value.type == to_type:
-            return value
+            return with_defaults(terms, value) if types.hides_fields(to_type) else value
         leaf = value.leaves[0] if type(value.type) is type(to_type) is types.IntType else None
         if leaf and isinstance(to_type, types.IntType) and to_type.least <= leaf.low and leaf.high <= to_type.most:
             return Value(to_type, value.leaves)
@@ -309,10 +313,48 @@ def _convert_typed(terms: Terms, value: Value, to_type: Type, check: CheckCallba
     if isinstance(value.type, types.FifoType | types.BagType) and isinstance(to_type, types.FifoType | types.BagType):
         return convert(terms, LIST.with_entries(elements_of(terms, value)), to_type, check)
 
-    if type(value.type) is type(to_type) is types.RecordType and value.type.names == to_type.names:
-        fields = (convert(terms, field_of(value, k), part, check) for k, part in enumerate(to_type.types))
-        return Value(to_type, tuple(leaf for field in fields for leaf in field.leaves))
+    if are_one_enum(old, new):
+        members = ((constant(terms, new, one), k) for k, one in enumerate(old.values()) if one in new)
+        cases = [(member, terms.eq(value.leaf, terms.int(k))) for member, k in members]
+        check(terms.or_(*(is_it for _, is_it in cases)), f"a member that {new} lacks in this version")
+        return convert(terms, from_cases(cases) if any(is_it.high for _, is_it in cases) else NOTHING, new)
+    if isinstance(old, types.RecordType) and isinstance(new, types.RecordType) and are_one_record(old, new):
+        return _record_of(terms, new, {name: field_of(value, old.names.index(name)) for name in old.visible}, check)
     raise ConversionError(f"{describe(value)} is no value of {to_type}")
+
+
+def are_one_enum(a: Type | None, b: Type | None) -> bool:
+    """An upgrade has two types for the enum of a version: its own, and the one in which it sees a later enum."""
+    return isinstance(a, types.EnumType) and isinstance(b, types.EnumType) and a.element_type is b.element_type
+
+
+def are_one_record(a: types.RecordType, b: types.RecordType) -> bool:
+    is_alike = type(a) is type(b) is not UnionType and getattr(a, "cls", None) is getattr(b, "cls", None)
+    is_seen = bool(a.hidden or b.hidden) or isinstance(a, ClassType)
+    return is_alike and ({*a.visible} == {*b.visible} if is_seen else a.names == b.names)
+
+
+def _record_of(terms: Terms, record: types.RecordType, visible: Mapping[str, Any], check: CheckCallback) -> Value:
+    hidden = dict(record.hidden)
+    fields = (
+        constant(terms, part, hidden[name]) if name in hidden else convert(terms, visible[name], part, check)
+        for name, part in record.fields
+    )
+    return Value(record, tuple(leaf for field in fields for leaf in field.leaves))
+
+
+def with_defaults(terms: Terms, value: Value) -> Value:
+    """The counterpart of ``with_defaults`` in ``language/data/translation.py``."""
+    typ = value.type
+    if isinstance(typ, UnionType):
+        return convert(terms, from_cases(variants_of(terms, value)), typ)
+    if isinstance(typ, types.RecordType):
+        return _record_of(terms, typ, {name: field_of(value, k) for k, name in enumerate(typ.names)}, _always)
+    if isinstance(typ, types.OptionalType):
+        inner, present = unwrap(terms, value)
+        pairs = zip(with_defaults(terms, inner).leaves, inner.leaves, strict=True)
+        return Value(typ, (present, *(terms.ite(present, new, old) for new, old in pairs)))
+    return Value(typ, tuple(leaf for part in map_values(value) for leaf in with_defaults(terms, part).leaves))
 
 
 def is_int_enum(value_type: Type) -> bool:
@@ -487,6 +529,8 @@ def _convert_aggregate(terms: Terms, value: Aggregate, to_type: Type, check: Che
     elif isinstance(to_type, ClassType) and (
         value.cls is to_type.cls or (is_listed and issubclass(to_type.cls, tuple))
     ):
+        if to_type.visible != to_type.names and len(entries) == len(to_type.visible) and value.presence is None:
+            return _record_of(terms, to_type, dict(zip(to_type.visible, value.items, strict=True)), check)
         parts = to_type.types
     if parts is None or len(parts) != len(entries):
         raise ConversionError(f"{describe(value)} is no value of {to_type}")

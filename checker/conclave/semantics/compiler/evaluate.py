@@ -13,7 +13,7 @@ from typing import Any
 from conclave.language.data import types
 from conclave.language.data.domains import Record
 from conclave.semantics.compiler import comparison, consumers, dicts, local_variables, operators, sets, subscripts
-from conclave.semantics.compiler.attributes import attribute
+from conclave.semantics.compiler.attributes import attribute, model_of
 from conclave.semantics.compiler.evaluator import Evaluator
 from conclave.semantics.compiler.functions import BUILTINS
 from conclave.semantics.compiler.iteration import generator, to_list
@@ -47,13 +47,14 @@ def _outer(evaluator: Evaluator, node: core.Outer, frame: Frame) -> Any:
 
 
 def _super(evaluator: Evaluator, node: core.Super, frame: Frame) -> SelfReference:
-    if not isinstance(evaluator.evaluate(node.of, frame), SelfReference):
+    reference = evaluator.evaluate(node.of, frame)
+    if not isinstance(reference, SelfReference):
         raise node.refuse("super() outside of a method of the model", "call the method by its name")
-    if node.after not in type(evaluator.model).__mro__:
+    if node.after not in type(model_of(evaluator, reference)).__mro__:
         name = node.after.__name__
         problem = f"super() in a method of {name}, which is no base of {type(evaluator.model).__name__}"
         raise node.refuse(problem, f"inherit from {name}, or write the method anew")
-    return SelfReference(node.after)
+    return SelfReference(node.after, reference.release)
 
 
 def _index(evaluator: Evaluator, node: core.Index, frame: Frame) -> Any:

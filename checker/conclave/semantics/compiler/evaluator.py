@@ -273,7 +273,7 @@ class Evaluator(ABC):
             else:
                 self.check(holds, problem, node)
 
-        if type(value) is Value and value.type is value_type:
+        if type(value) is Value and value.type is value_type and not types.hides_fields(value_type):
             return value
         try:
             converted = convert(self.terms, self.snapshot(value, node), value_type, require)

@@ -36,7 +36,7 @@ def _select(evaluator: Evaluator, base: Any, part: Callable[[Any], Any], node: N
 def constant_element(evaluator: Evaluator, base: Place, k: int) -> Place:
     """Like ``entry``, for a place and a constant index. The result is cached."""
     cache = evaluator.context.cells.elements
-    key = (base[1:], k)
+    key = (id(base.type), base[1:], k)  # types hash slowly, and the versions in an upgrade each have their own
     place = cache.get(key)
     if place is None:
         map_type = base.type

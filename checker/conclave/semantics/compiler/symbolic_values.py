@@ -238,13 +238,16 @@ class SelfReference:
     """The model: ``self``, or the first parameter of a property. For ``super()``, lookup starts after ``after``."""
 
     after: type | None = None
+    release: str = ""
+    """In an upgrade, the version whose class has the members; empty for the mix itself."""
 
 
 @dataclass(frozen=True)
 class NetworkReference:
-    """A network of the model."""
+    """A network of the model. ``translation``: how a version in an upgrade sees its messages, if otherwise."""
 
     name: str
+    translation: Any = None
 
 
 @dataclass(frozen=True)

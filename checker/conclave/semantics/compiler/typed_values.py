@@ -276,7 +276,7 @@ def to_instance(terms: Terms, value: Value) -> Any:
     """Return a value of a class or union type as an ``Aggregate`` or ``Cases``. Other values are unchanged."""
     value_type = value.type
     if isinstance(value_type, ClassType):
-        fields = (field_of(value, k) for k in range(len(value_type.types)))
+        fields = (field_of(value, value_type.names.index(name)) for name in value_type.visible)
         return instance(value_type.cls, tuple(as_rule_value(terms, part) for part in fields))
     if isinstance(value_type, UnionType):
         cases = [(to_instance(terms, case), matches) for case, matches in variants_of(terms, value)]

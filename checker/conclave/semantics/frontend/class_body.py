@@ -47,7 +47,7 @@ def defined_twice(cls: type) -> Iterator[ModelMistake]:
 
 def dead_methods(model: type[Model]) -> list[ModelMistake]:
     """Return a mistake for each method that is meant to take part in the check, and does not."""
-    if hasattr(model, "__neighbors__"):  # an upgrade calls methods from texts that no file has
+    if hasattr(model, "__views__"):  # an upgrade has the methods of several classes, which are checked alone
         return []
     misspelt = [*misspelt_methods(model).values()]
     places = {mistake.position for mistake in misspelt}

@@ -7,6 +7,7 @@ from typing import Any, ClassVar
 
 from conclave.language.classes.bytecode import is_overridden
 from conclave.language.classes.referenced_names import hook_names, is_users, reachable, user_functions
+from conclave.language.diagnostics.source_positions import is_author_file
 from conclave.language.model import Model
 from conclave.language.properties import Property
 from conclave.semantics.interpreter.interpreter import Interpreter
@@ -31,7 +32,8 @@ class AuthorCode(SubjectInterface):
         cls = type(self.model)
         hooks = hook_names(base for base in cls.__mro__ if not is_users(base)) - {"check_parameters"}
         _, called = reachable(cls, [*cls.rule_names, *cls.invariant_names, *cls.temporal_names, *hooks])
-        return [(cls, f) for f in user_functions(cls) if f in called and not is_overridden(cls, f)]
+        own = (f for f in user_functions(cls) if is_author_file(f.__code__.co_filename))  # not those of an upgrade
+        return [(cls, f) for f in own if f in called and not is_overridden(cls, f)]
 
     def reached_lines(self) -> frozenset[tuple[str, int]] | None:
         """Return the lines that the searches so far have run in Python, or None if these are not traced."""

@@ -1,0 +1,96 @@
+"""The primitives of ``language/faults/version_views.py``, and the helpers that the properties of a mix call."""
+
+from collections.abc import Callable, Sequence
+from contextlib import suppress
+from types import FunctionType
+from typing import Any
+
+from conclave.base.errors import Disabled, ModelMistake
+from conclave.language.data.types import IntType, OptionalType
+from conclave.language.diagnostics.source_positions import is_author_file
+from conclave.language.faults import version_views
+from conclave.semantics.compiler.context import Context
+from conclave.semantics.compiler.conversion import convert
+from conclave.semantics.compiler.evaluator import Evaluator
+from conclave.semantics.compiler.kinds import has_type
+from conclave.semantics.compiler.symbolic_values import Aggregate, Method, SelfReference, Value
+from conclave.semantics.compiler.typed_values import as_rule_value, from_plain, truth
+from conclave.semantics.frontend.core import Node
+
+
+def call(evaluator: Evaluator, function: Callable[..., Any], arguments: Sequence[Any], node: Node) -> Any:
+    if function is version_views.releases_in:
+        return from_plain(evaluator.terms, function(evaluator.model))
+    model, name, *rest = arguments
+    if function is version_views.as_version:
+        return SelfReference(release=name.value) if hasattr(evaluator.model, "__views__") else model
+    if function is version_views.is_dropped:
+        return _is_dropped(evaluator, name.value, rest[0].value, rest[1:], node)
+    view = version_views.as_version(evaluator.model, model.release)
+    items = enumerate(evaluator.rvalue(rest[0], node).items)
+    return Aggregate(tuple(_seen_argument(evaluator, view, name.value, k, item, node) for k, item in items))
+
+
+def _seen_argument(evaluator: Evaluator, view: Any, rule: str, k: int, argument: Any, node: Node) -> Any:
+    translation = view.__translation__((rule, k))
+    if translation is None:
+        return argument
+    seen = Value(translation.seen, evaluator.convert(argument, translation.shared, node).leaves)
+    if view.__version__.is_fault(rule):
+        return convert(evaluator.terms, seen, translation.own, lambda holds, _: evaluator.context.guard(holds))
+    return as_rule_value(evaluator.terms, seen)
+
+
+def shared_arguments(evaluator: Evaluator, method: Method, values: Sequence[Any], node: Node) -> Sequence[Any]:
+    """Return the arguments of an operation of a network, with a version's message in the type of the network."""
+    translation = method.receiver.translation
+    if method.name == "between":
+        problem = "between cannot list messages whose type differs between the versions"
+        raise node.refuse(problem, "use count, or note in a variable what was sent")
+    k = {"send": 2, "broadcast": 1}.get(method.name, len(values))
+    if k >= len(values):
+        return values
+    message = Value(translation.shared, evaluator.convert(values[k], translation.seen, node).leaves)
+    return [*values[:k], message, *values[k + 1 :]]
+
+
+def _is_dropped(evaluator: Evaluator, network: str, release: str, arguments: Sequence[Any], node: Node) -> Value:
+    mix: Any = evaluator.model
+    terms = evaluator.terms
+    ends = [evaluator.number(end, node) for end in arguments[:2]]
+    leaves = evaluator.convert(arguments[2], mix.networks[network].message, node).leaves
+    cases = []
+    for link, patterns in mix.__dropped__(release, network).items():
+        is_link = terms.and_(*(terms.eq(end, terms.int(number)) for end, number in zip(ends, link, strict=True)))
+        for pattern in patterns if is_link.high else ():
+            cases.append(terms.and_(is_link, *(terms.eq(terms.number(leaves[k]), terms.int(v)) for k, v in pattern)))
+    return truth(terms.or_(*cases))
+
+
+def require_one_answer(
+    evaluator: Evaluator, function: FunctionType, arguments: Sequence[Any], keywords: dict[str, Any], node: Node
+) -> None:
+    """Refuse a helper that may be asked about a node on behalf of no version, unless all versions answer alike."""
+    given = [evaluator.peek(argument) for argument in (*arguments, *keywords.values())]
+    is_by_author = is_author_file(function.__code__.co_filename) and is_author_file(node.position.file)
+    if not (is_by_author and SelfReference() in given and any(has_type(one, (IntType, OptionalType)) for one in given)):
+        return
+
+    answers = set()
+    mix = type(evaluator.model)
+    is_method = getattr(mix, function.__name__, None) is function
+    for release, view in mix.__views__.items():  # type: ignore[attr-defined]
+        own = getattr(view, function.__name__, None) if is_method else function
+        if not isinstance(own, FunctionType):
+            continue
+        context = Context(evaluator.context.cells, writable=False)
+        context.changes = dict(evaluator.context.changes)
+        beside = type(evaluator)(evaluator.model, context)
+        passed = [SelfReference(release=release) if one == SelfReference() else one for one in arguments]
+        with suppress(ModelMistake, Disabled):  # it reads what this version lacks, or it is no mere question
+            answer = beside.snapshot(beside.call(own, passed, keywords, node.position), node)
+            answers.add(answer.leaves if isinstance(answer, Value) else answer)
+    if len(answers) > 1:
+        problem = f"{function.__name__} answers differently in the versions, and nothing here says whose it is"
+        remedy = f"ask the version of a node: as_node(self, i).{function.__name__}(...)"
+        raise node.refuse(problem, remedy if is_method else "give it as_node(self, i) in place of self")
