@@ -1,7 +1,6 @@
 """The guard before and after the steps: imports, files that are open already, finalizers and exit handlers."""
 
 import gc
-import importlib.util
 import os
 import signal
 import subprocess
@@ -16,11 +15,11 @@ from conclave.base.errors import ModelMistake
 from conclave.command.main import main
 from conclave.loading.find_model import find_model
 from conclave.systems.actors.import_guard import importing_for_real
-from tests.systems.actors.written_actors import line_of, refusal
+from tests.systems.actors.written_actors import imported_by_user, line_of, refusal
 
 IMPORTS = """\
 import atexit, csv, ctypes.util, functools, logging, logging.handlers, os, pathlib, pickle, shutil, signal, sqlite3
-import subprocess, tempfile, threading, weakref
+import mmap, subprocess, tempfile, threading, weakref
 """
 ACTOR = """
 from conclave import Actor
@@ -42,6 +41,7 @@ AT_IMPORT = (
     "shutil.copy(__file__, REAL)",
     "tempfile.mkstemp(dir=os.path.dirname(REAL))",
     "os.makedirs(REAL + '.d')",
+    "os.mkfifo(REAL + '.pipe')",
     "sqlite3.connect(REAL + '.db')",
     "subprocess.run(['rm', REAL])",
     "threading.Timer(0, os.remove, [REAL]).start()",
@@ -78,14 +78,6 @@ def write(real, name, text):
     return file
 
 
-def imported_by_user(file, monkeypatch):
-    spec = importlib.util.spec_from_file_location(f"users_{file.parent.name}", file)
-    module = importlib.util.module_from_spec(spec)
-    monkeypatch.setitem(sys.modules, spec.name, module)
-    spec.loader.exec_module(module)
-    return module
-
-
 @pytest.mark.parametrize("effect", AT_IMPORT)
 def test_an_effect_of_an_imported_module_is_refused_with_its_line(real, effect, monkeypatch):
     monkeypatch.setattr("tempfile.tempdir", str(real.parent.parent))
@@ -100,6 +92,7 @@ def test_an_effect_of_an_imported_module_is_refused_with_its_line(real, effect, 
     [
         "import conclave\nclass Node(conclave.Actor): pass",
         "from conclave import Program as Base\nclass Node(Base): pass",
+        "from conclave import Actor, Executable\nclass Node(Actor): pass",
         "from conclave import *\nclass Node(Actor): pass",
         "from conclave.actors import Actor\nclass Node(Actor): pass",
         "from conclave import RedisServer\nclass Store(RedisServer): pass",
@@ -179,6 +172,14 @@ def test_a_direct_write_to_an_open_file_is_refused(real, step, monkeypatch):
     module = imported_by_user(write(real, "node.py", top + ACTOR.format(step)), monkeypatch)
     with module.FILE:
         assert line_of(refusal(module.Node)) == step
+
+
+@pytest.mark.parametrize("harmless", ["", "    harmless = ('PAGES',)\n"])
+def test_an_assignment_to_a_mapped_file_is_refused(real, harmless, monkeypatch):
+    top = "with open(REAL, 'r+b') as file:\n    PAGES = [mmap.mmap(file.fileno(), 0)]\n"
+    module = imported_by_user(write(real, "node.py", top + ACTOR.format("PAGES[0][0] = 65") + harmless), monkeypatch)
+    with module.PAGES[0]:
+        assert line_of(refusal(module.Node)) == "PAGES[0][0] = 65"
 
 
 def test_the_user_still_runs_the_checked_code_for_real(real, monkeypatch):

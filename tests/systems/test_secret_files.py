@@ -2,11 +2,13 @@
 
 import pytest
 
+from conclave import assert_holds
 from conclave.base import masking
 from conclave.base.masking import masked
 from conclave.command.main import main
 from conclave.systems.actors import secret_files
 from conclave.systems.actors.secret_files import note_secrets
+from tests.systems.actors.written_actors import imported_by_user
 
 TOKEN = "7d1c9b3e55a04f6cc2e8"
 PASSWORD = "hunter-two"
@@ -69,3 +71,38 @@ def test_no_output_has_a_secret_and_the_run_replays(source, tmp_path, monkeypatc
     output = "".join(capsys.readouterr())
     assert "<$id>" in output
     assert TOKEN not in output + (tmp_path / "run.html").read_text() + (tmp_path / "run.json").read_text()
+
+
+HOLDER = """
+import collections, dataclasses, json, pathlib, types
+from conclave import Actor
+Slots = dataclasses.make_dataclass("Slots", ["password"], slots=True)
+def load():
+    return json.loads(pathlib.Path(__file__).with_name("app.json").read_text())["auth"]["secret"]
+HELD = {}
+LEASE_KEY = "/".join(["service", "leader-lease"])
+class Node(Actor):
+    claims = ("uniqueness",)
+    def on_start(self):
+        self.send(1 - self.me, (LEASE_KEY, HELD{}))
+    def on_message(self, sender, message):
+        self.leader = self.me
+"""
+
+
+@pytest.mark.parametrize(
+    ("held", "part"),
+    [
+        ("{'store': {'tokens': [load()]}}", "['store']['tokens'][0]"),
+        ("types.SimpleNamespace(password=load().encode())", ".password"),
+        ("Slots(load())", ".password"),
+        ("collections.namedtuple('Login', 'password')(load())", ".password"),
+    ],
+)
+def test_a_secret_is_masked_if_the_user_has_imported_the_actor(held, part, tmp_path, monkeypatch):
+    (tmp_path / "app.json").write_text(FILES["app.json"])
+    (tmp_path / "node.py").write_text(HOLDER.format(held, part))
+    with pytest.raises(AssertionError) as failure:
+        assert_holds(imported_by_user(tmp_path / "node.py", monkeypatch).Node, n=2, threads=1)
+    text = str(failure.value)
+    assert "service/leader-lease" in text and PASSWORD not in text

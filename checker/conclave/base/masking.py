@@ -48,8 +48,12 @@ _loaded: dict[tuple[bytes, bytes], None] = {}
 
 def add_setting(name: str, value: str) -> None:
     """Mask a setting from a file like a variable of the environment, if it is written as one or may hold a secret."""
-    if name.isupper() or is_telling(name, value) or _has_credential(value):
+    if name.isupper() or may_hold_secret(name, value):
         _loaded[os.fsencode(name), os.fsencode(value)] = None
+
+
+def may_hold_secret(name: str, value: str) -> bool:
+    return is_telling(name, value) or _has_credential(value)
 
 
 def hidden_argument(argument: str) -> str:

@@ -1,5 +1,7 @@
 """Writes an actor to a file, and finds the error and the line with which a check refuses it."""
 
+import importlib.util
+import sys
 import textwrap
 
 import pytest
@@ -42,3 +44,11 @@ def refusal(file, **asked):
 def line_of(mistake):
     with open(mistake.position.file) as file:
         return file.readlines()[mistake.position.line - 1].strip()
+
+
+def imported_by_user(file, monkeypatch):
+    spec = importlib.util.spec_from_file_location(f"users_{file.parent.name}", file)
+    module = importlib.util.module_from_spec(spec)
+    monkeypatch.setitem(sys.modules, spec.name, module)
+    spec.loader.exec_module(module)
+    return module

@@ -10,7 +10,7 @@ actor does next, so much of the package tests that. Start with ``actor.py``, the
   ``snapshot.py`` and ``frames.py`` identify the state after it.
 * The guard before and after the steps: ``import_guard.py`` covers the import, and ``leftovers.py`` finalizers and exit
   handlers. ``checked_code.py`` finds their code, and the files that ``open_files.py`` keeps it from writing to.
-  ``secret_files.py`` finds the secrets in the files that it reads.
+  ``secret_files.py`` finds the secrets in the files that it reads, and ``held_values.py`` those that it holds.
 * The tables: ``local.py`` keeps the steps, ``numbering.py`` numbers them, and ``tables.py`` answers the search.
 * A check: ``subject.py`` is what the core calls, and ``checking.py`` runs the search. ``replay.py`` confirms each
   counterexample. Before "holds", ``audit.py`` tests for hidden state, ``hashing.py`` for the hashes of strings,

@@ -6,10 +6,12 @@ An import may do more than a step: read, change the checker's own process, and u
 import logging
 import os
 import signal
+import sys
 import tempfile
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from contextvars import ContextVar
+from functools import partial
 from itertools import takewhile
 from traceback import walk_stack
 from types import FrameType
@@ -30,8 +32,10 @@ _ASKING_MODULES = ("ctypes.util", "platform", "uuid")
 """They start programs only to learn about the system."""
 _MAKING_TEMPORARY = ("tempfile.mkdtemp", "tempfile.mkstemp")
 _ON_ONE_PATH = "open os.chmod os.mkdir os.remove os.rmdir os.truncate os.utime shutil.rmtree sqlite3.connect"
+_UNANNOUNCED = [name for name in ("mkfifo", "mknod") if hasattr(os, name)]
+"""The functions of ``os`` that make a file without an audit event."""
 _PATH_COUNTS = {
-    **dict.fromkeys((*_ON_ONE_PATH.split(), *_MAKING_TEMPORARY), 1),
+    **dict.fromkeys((*_ON_ONE_PATH.split(), *_MAKING_TEMPORARY, "os.mkfifo", "os.mknod"), 1),
     **dict.fromkeys(("os.link", "os.rename", "os.symlink", "shutil.copyfile", "shutil.move"), 2),
 }
 """The events that are allowed on temporary files, each with the number of its first arguments that are paths."""
@@ -98,7 +102,7 @@ def guarding_import() -> Iterator[None]:
 
     guard_leftovers()
     try:
-        with without_collector(), _without_log_files(), _restoring_signal_handlers(), _ImportGuard():
+        with without_collector(), _without_log_files(), _announcing(), _restoring_signal_handlers(), _ImportGuard():
             yield
     except BaseException as failure:
         _failures.append(failure)
@@ -118,6 +122,20 @@ def _without_log_files() -> Iterator[None]:
         yield
     finally:
         logging.FileHandler._open = original  # type: ignore[method-assign]
+
+
+@contextmanager
+def _announcing() -> Iterator[None]:
+    def announce(function: Any, path: Any, *arguments: Any, **keywords: Any) -> None:
+        sys.audit(f"os.{function.__name__}", path)
+        function(path, *arguments, **keywords)
+
+    originals = {name: getattr(os, name) for name in _UNANNOUNCED}
+    vars(os).update({name: partial(announce, function) for name, function in originals.items()})
+    try:
+        yield
+    finally:
+        vars(os).update(originals)
 
 
 @contextmanager

@@ -127,6 +127,11 @@ class CallMonitor:
         elif not _is_exempt(frame):
             self._seen[id(code)] = code
             next(self._adding(frame))
+            if name := self.shared.mapped_file:
+                del self._seen[id(code)]
+                problem = f"{name} holds a writable mmap: a check cannot depend on {_FILES[0]}"
+                self.refusal = ModelMistake(problem, _FILES[1], self.shared.position_of_name(name))
+                raise StepAborted
 
     def _adding(self, frame: FrameType) -> Iterator[None]:
         """A handled exception leaves a trace in the innermost generator, which must not be the actor's coroutine."""

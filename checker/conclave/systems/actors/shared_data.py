@@ -23,6 +23,7 @@ from conclave.language.diagnostics.mistakes import raise_all
 from conclave.language.diagnostics.source_positions import is_checker_file
 from conclave.systems.actors.actor import Actor, DeclaredAttribute
 from conclave.systems.actors.checked_code import CheckedCode
+from conclave.systems.actors.held_values import held_values, is_mapped_file, note_secret
 from conclave.systems.actors.snapshot import CACHE, Snapshot
 
 _MISSING = object()
@@ -91,6 +92,8 @@ class SharedData:
         self.namespaces: dict[int, dict[str, Any]] = {}
         """The globals of that code, by ``id``."""
         self._drawn: list[ModelMistake] = []
+        self.mapped_file = ""
+        """The name of a variable through which a step could assign to a real file."""
         self._lazy_changes: set[tuple[str, str]] = set()
 
         self.caches: dict[int, _Root] = {}
@@ -206,7 +209,13 @@ class SharedData:
 
     def _add(self, root: _Root) -> None:
         key = id(root.owner), root.name
-        if key in self._roots or root.name in self._harmless:
+        if key in self._roots:
+            return
+        for name, value in held_values(root.name, root.value):
+            note_secret(name, value)
+            if is_mapped_file(value):
+                self.mapped_file = root.name
+        if root.name in self._harmless:
             return
 
         snapshot = Snapshot({}, _opaque)
