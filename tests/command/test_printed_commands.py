@@ -136,3 +136,13 @@ def test_the_command_for_tlc_names_the_module(capsys):
 def test_a_file_is_not_taken_for_an_option():
     line = command_line("check", Path("./-my.toml"), {"order": "[0, 1]"}, "--record")
     assert split_by_a_shell(line) == ["check", "./-my.toml", "order=[0, 1]", "--record"]
+
+
+def test_the_model_of_a_suite_is_not_taken_for_an_option():
+    assert split_by_a_shell(command_line("run", "-my.py", "n=2")) == ["run", "./-my.py", "n=2"]
+
+
+def test_a_control_character_reaches_the_shell_but_not_the_terminal():
+    name = "it's\t\x1b[31m\\n\n1é!.py"
+    line = command_line("run", name)
+    assert line.isprintable() and split_by_a_shell(line) == ["run", name]
