@@ -160,6 +160,18 @@ def test_a_fault_that_heals_at_once_is_refused(cls):
         measure_failover(cls, faults=["disk_stall", *["back"] * (cls is ByFault)], runs=20)
 
 
+class RarelyMild(OnlyIfMild):
+    @fault(kind=Range(100))
+    def disk_stall(self, kind):
+        self.is_stalled = True
+        self.is_mild = kind == 0
+
+
+def test_a_fault_that_rarely_heals_at_once_is_refused():
+    with pytest.raises(UsageError, match="disk_stall would last no time"):
+        measure_failover(RarelyMild, faults=["disk_stall"], runs=1000, seed=1)
+
+
 def test_it_is_refused_after_a_cold_start_too():
     with pytest.raises(UsageError, match="would last no time"):
         measure_failover(ByRule, faults=["disk_stall"], cold=True, runs=20)

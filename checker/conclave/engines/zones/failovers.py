@@ -48,6 +48,7 @@ from conclave.specs.failover import goal_of_failover, has_working_leader, reache
 
 MEASUREMENT = np.dtype([(name, np.int64) for name in Measurement.fields])
 """A ``Measurement`` as the record of an array."""
+_BITS = 63
 MAX_STEPS = 1 << 20
 _SCRATCH = {
     *("planned", "valuation", "lateness", "spare", "delays", "labels", "edges"),
@@ -131,7 +132,9 @@ class FailoverWalker(TimedWalker):
         moves = [*zip(automaton.moves, self._arrays["role"].tolist(), strict=True)]
         self._repairs = _repairs(automaton)
         fault_slots = _fault_slots(automaton, self._repairs)
+        names = [*dict.fromkeys(move.rule.name for move, _ in moves)]
         tables = {
+            "rule_bit": np.array([1 << names.index(move.rule.name) % _BITS for move, _ in moves]),
             "fault_slots": np.array([*fault_slots, 0]),
             "pace": np.array([_pace(move, role, kinds, self._repairs) for move, role in moves]),
             "place": np.array([move.block.place for move, _ in moves]),

@@ -75,6 +75,7 @@ class Measurement(Struct):
     can_elect: int  # at the end
     missed_strikes: int  # the bits of the faults that have some budget left
     strike: int  # its time in the run
+    rules_at_strikes: int  # the bits of the rules that are taken with a strike, or after it in the same instant
     has_two_leaders: int  # at any moment, also before the strike
     events_until_two_leaders: int
     broken_invariant: int  # the number of the first that is false at any moment, from 1 on
@@ -86,6 +87,7 @@ class FailoverRun(TimedRun):
     """A run under way. ``FailoverWalker`` fills in the tables and the limits."""
 
     pace: Longs  # by label
+    rule_bit: Longs  # by label
     place: Longs  # by label: of its message in the link
     weight: Longs  # by label: its chance among the moves of one instant
     is_tie: Longs  # by label
@@ -121,6 +123,7 @@ class FailoverRun(TimedRun):
     old_leaders: int
     calm_start: int
     sent_before_calm: int
+    last_strike: int  # its time, or -1
     healed: int  # the time of the last strike, or the latest deadline of a fault
     grace: int  # what the faults that heal add to the patience
     outage_start: int  # -1 while a leader works
@@ -321,7 +324,10 @@ def take_measured_move(run: FailoverRun, successor: int) -> None:
         run.planned[run.plan[label]] = -1
     if run.pace[label] == AS_STRIKE:
         run.left[run.fault[label]] -= int(run.role[label] != STALL)
+        run.last_strike = run.now
         note_strike(run)
+    if run.now == run.last_strike:
+        run.result.rules_at_strikes |= run.rule_bit[label]
     if run.goes_on != 0:
         note_leader(run)
 
@@ -406,6 +412,7 @@ def take_failover_run(run: FailoverRun, start: Location, valuation: Longs, resul
     run.waited = 0
     run.sent = 0
     run.leaders = 0
+    run.last_strike = -1
     run.healed = 0
     run.grace = 0
     run.outage_start = -1

@@ -105,6 +105,8 @@ class _Sampling:
         self._reported_at = time.perf_counter()
         self._sampler = sampler
         self._uncovered_period: int | None = None
+        self._examined: set[int] = set()
+        self._pilot_seeds = self._new_seeds(sampler.pilots)
         self._waits = self._waits_of_pilots()
 
     def take(self, given_runs: int | None, share: Deadline) -> None:
@@ -115,6 +117,7 @@ class _Sampling:
                 raise OutOfTime.after(share)
             seeds = self._new_seeds(min(self._sampler.batch, runs - len(self.measured)))
             batch = self._measure(seeds, self._waits)
+            self._require_lasting_faults(seeds, batch)
             self._seeds += seeds
             self.measured = np.concatenate([self.measured, batch])
             self._report(f"{format_count(len(self.measured))} of {plural(runs, 'run')}")
@@ -128,6 +131,13 @@ class _Sampling:
 
     def _measure(self, seeds: Sequence[int], waits: Waits) -> Measurements:
         return self._sampler.table(seeds, waits, self._experiment.deadline)
+
+    def _require_lasting_faults(self, seeds: Sequence[int], batch: Measurements) -> None:
+        """A fault may heal at once only rarely, so examine a run for each new set of rules at a strike."""
+        by_rules = dict(zip(batch["rules_at_strikes"].tolist(), seeds, strict=True))
+        if new := [seed for rules, seed in by_rules.items() if rules not in self._examined]:
+            self._sampler.require_lasting_faults([*self._pilot_seeds, *new], self._waits)
+            self._examined.update(by_rules)
 
     def _has_enough(self) -> bool:
         return int(self.measured["events"].sum()) >= self._sampler.default_events or is_precise(self.measured)
@@ -145,7 +155,7 @@ class _Sampling:
     def _waits_of_pilots(self) -> Waits:
         """A node may wait as long as the fastest first election takes, and a calm may end as late as any has."""
         longest = self._sampler.longest_duration
-        seeds = self._new_seeds(self._sampler.pilots)
+        seeds = self._pilot_seeds
         pilots = self._pilots(seeds, longest)
         elections = pilots["election"][pilots["election"] >= 0]
         scale = max(longest, int(elections.min()) if elections.size else 0)
@@ -165,9 +175,7 @@ class _Sampling:
             self._uncovered_period = window
             window = _MAX_PERIOD * scale
         rest = 2 * max(scale, int(pilots["broken_calm"].max()))
-        waits = Waits(scale, rest, max(_PATIENCE * scale, _MARGIN * _slowest(pilots)), window)
-        self._sampler.require_lasting_faults(seeds, waits)
-        return waits
+        return Waits(scale, rest, max(_PATIENCE * scale, _MARGIN * _slowest(pilots)), window)
 
     def _pilots(self, seeds: Sequence[int], longest: int) -> Measurements:
         return self._measure(seeds, _waits_of_pilot(longest))
