@@ -176,6 +176,15 @@ def test_the_scope_names_a_fault_whose_work_is_spent(monkeypatch: pytest.MonkeyP
     assert "the same with n=3; other parameters may differ\n    not decided with crashes=1 n=3" in diff(GRANT, ALONE)[1]
 
 
+def test_the_totals_and_the_summary_count_what_is_not_decided(monkeypatch: pytest.MonkeyPatch) -> None:
+    """The neighbors are n=2, n=4, one crash, two crashes, and a crash with a restart."""
+    monkeypatch.setattr(budgets, "DIFF_NEIGHBORS_WORK", 0)
+    _, output = diff(VOTE, HALF, "--summary", "summary.md")
+    clause = "; 5 further configurations not decided (see scope)"
+    assert output.endswith(f"1 the same, 0 changed{clause}\n")
+    assert f"{clause}**" in Path("summary.md").read_text()
+
+
 @pytest.mark.parametrize("neighbors", [0, 30], ids=["a fault", "a neighbor"])
 def test_what_the_clock_has_ended_is_unknown(neighbors: int, monkeypatch: pytest.MonkeyPatch) -> None:
     """Only the further configurations lack the time."""

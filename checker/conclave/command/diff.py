@@ -168,11 +168,13 @@ def _print_changed(changes: Sequence[VersionChange]) -> None:
 
 
 def _print_totals(changes: Sequence[VersionChange], skipped: Sequence[NotCompared]) -> None:
+    from conclave.command.reports.change_text import undecided_text
     from conclave.regression.comparing.changed_models import SkipReason
 
+    undecided = undecided_text(skipped)
     left_out = sum(item.reason is SkipReason.LEFT_OUT for item in skipped)
     failed = sum(item.status in (Status.UNCHECKED, Status.DIFFERS) for item in skipped)
-    if not changes or len(changes) + left_out + failed == 1:
+    if not changes or (len(changes) + left_out + failed == 1 and not undecided):
         return
 
     same = sum(change.is_none for change in changes)
@@ -183,7 +185,7 @@ def _print_totals(changes: Sequence[VersionChange], skipped: Sequence[NotCompare
         suffix += f"; {left_out} left out"
     if failed:
         suffix += f"; {plural(failed, 'change')} not compared"
-    print(f"\n{plural(len(changes), 'configuration')}: {same} the same, {changed} changed{suffix}")
+    print(f"\n{plural(len(changes), 'configuration')}: {same} the same, {changed} changed{suffix}{undecided}")
 
 
 def _compare_named(args: argparse.Namespace, stack: ExitStack) -> Iterator[VersionChange | NotCompared]:

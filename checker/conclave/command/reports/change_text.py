@@ -58,6 +58,12 @@ def not_compared_text(skipped: NotCompared) -> str:
     return f"  {skipped.reason.value}  {skipped.name}{detail}"
 
 
+def undecided_text(skipped: Sequence[NotCompared]) -> str:
+    """Return the clause with which a total ends if the scopes name something as not decided."""
+    count = sum(item.undecided for item in skipped)
+    return f"; {plural(count, 'further configuration')} not decided (see scope)" if count else ""
+
+
 def change_markdown(changes: Sequence[VersionChange], skipped: Sequence[NotCompared] = ()) -> str:
     """Return a Markdown report of the changed configurations, with diagrams, and of the skipped models."""
     changed = gravest_first(change for change in changes if not change.is_none)
@@ -74,7 +80,7 @@ def change_markdown(changes: Sequence[VersionChange], skipped: Sequence[NotCompa
     if unknown:
         title += f", {unknown} are unknown"
 
-    parts = [f"**{title}**"]
+    parts = [f"**{title}{undecided_text(skipped)}**"]
     if skipped:
         parts.append(code_block("\n".join(map(not_compared_text, skipped))))
     for change in changed:

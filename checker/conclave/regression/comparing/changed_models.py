@@ -52,6 +52,8 @@ class NotCompared:
     reason: SkipReason
     name: str
     detail: str = ""
+    undecided: int = 0
+    """In a scope, the number of further configurations whose work has ended without a result."""
 
     @property
     def status(self) -> Status:

@@ -106,6 +106,7 @@ class VersionPair:
         self._scopes: dict[str, dict[str, None]] = {words: {} for words in (_SAME, _CHANGED, _UNDECIDED)}
         """The parameters of the comparisons so far, by their result."""
         self._same_additions: list[str] = []
+        self._undecided_additions = 0
         sides = ((old, options.old_settings), (new, options.new_settings))
         self._name = " → ".join(" ".join([version.name, *settings]) for version, settings in sides)
         for version, settings in sides:  # a mistake in these is not one of a configuration
@@ -201,7 +202,8 @@ class VersionPair:
         rest += describe_searches(findings)
         if self._same_additions:
             rest.append(f"also the same with {'; '.join(self._same_additions)}")
-        return NotCompared(SkipReason.SCOPE, title, "\n".join(rest))
+        searches = sum(not one.is_decided and not one.unshared and not one.is_late for one in findings)
+        return NotCompared(SkipReason.SCOPE, title, "\n".join(rest), self._undecided_additions + searches)
 
     # The configurations that are asked for.
 
@@ -300,7 +302,8 @@ class VersionPair:
             if requests[0].deadline.is_interrupted:
                 raise KeyboardInterrupt
             if change.is_unknown and not is_needed and not spare.is_late:
-                continue  # the scope names it
+                self._undecided_additions += 1
+                continue
             if not change.is_none:
                 yield change
                 return
