@@ -23,4 +23,4 @@ def test_a_slow_machine_finds_the_formula(monkeypatch: pytest.MonkeyPatch) -> No
 def test_spent_work_leaves_no_formula(work: float, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(budgets, "SETTINGS_WORK", work)
     found = find_settings("bully-timed", **BULLY)
-    assert found.cause is Cause.TIME and "--seconds" in found.reason and not found.succeeds
+    assert found.cause is Cause.TIME and "out of work; give --seconds" in found.reason and not found.succeeds

@@ -32,7 +32,7 @@ from conclave.checking.settings.ranges import Box
 from conclave.checking.settings.replaying import Replay, ReplayingOracle
 from conclave.checking.settings.result import Bug, Clause, FailoverFormula, SafeSettings, conjuncts, shares_text
 from conclave.checking.settings.sampled import SampledSettings
-from conclave.checking.settings.sampling import OwnCallback, Sampling
+from conclave.checking.settings.sampling import OwnCallback, Sampling, ending_text
 from conclave.checking.settings.scope import assumed_in_box, covered_runs, cutoffs_in_box, proviso_in_box
 from conclave.checking.settings.spot_checks import SpotChecks
 from conclave.checking.settings.standstills import faces_against_standstills, may_stop_anywhere, standstill_in_tiles
@@ -72,16 +72,7 @@ _OUTCOMES = {
     Kind.MODEL_ERROR: Outcome.MODEL_ERROR,
     Kind.UNKNOWN: Outcome.UNKNOWN,
 }
-_REASONS = {
-    Cause.TIME: "out of time; give more --seconds, or fewer or narrower ranges",
-    Cause.MEMORY: "out of memory; give more --memory, or narrower ranges",
-    Cause.INTERRUPT: "interrupted",
-}
-_REASONS_OF_COMPILING = {
-    **_REASONS,
-    Cause.TIME: "out of time; give more --seconds, or fewer nodes",
-    Cause.MEMORY: "out of memory; give more --memory, or fewer nodes",
-}
+_NARROWER = "fewer or narrower ranges"
 
 
 def safe_settings(
@@ -135,7 +126,7 @@ def _unanswered(request: Request, box: Box, cause: Cause, problem: BaseException
     properties = tuple(request.properties)
     with suppress(CannotOpen):
         properties = invariants_of(request)
-    ending = _REASONS_OF_COMPILING.get(cause, problem)
+    ending = ending_text(cause, "fewer nodes") or problem
     return SafeSettings(
         model=request.name,
         parameters={name: text for name, text in shown_parameters(request.model).items() if name not in box},
@@ -202,7 +193,7 @@ class _Answer:
 
     def _end_early(self, cause: Cause, problem: BaseException) -> None:
         """Say why the work has ended, and add what is known without any further search."""
-        reason = f"while {self._stage or 'searching'}: {_REASONS.get(cause, problem)}"
+        reason = f"while {self._stage or 'searching'}: {ending_text(cause, _NARROWER) or problem}"
         self._result = replace(self._result, cause=cause, reason=reason)
         if self._summary is None and cause is Cause.INTERRUPT:
             with suppress(*ENDINGS):
@@ -211,7 +202,7 @@ class _Answer:
         if self._summary is None:
             first_run = tuple(self._cover.cubes_of(Kind.UNSAFE)[:1])
             self._add_bugs(Summary(Condition.outside([()]), first_run, is_exact=False), {})
-        elif self._result.clauses is None and cause in _REASONS and self._cover.of_kind(Kind.SAFE):
+        elif self._result.clauses is None and ending_text(cause, _NARROWER) and self._cover.of_kind(Kind.SAFE):
             formula = " and ".join(conjuncts(self._clauses(self._summary.safe)))
             where = f"if {formula}" if formula else "in the whole box"
             note = f"unconfirmed, since spot checks are missing: within its limits, the search finds no bug {where}"
@@ -285,7 +276,7 @@ class _Answer:
 
     def _add_reason(self) -> None:
         cause = self._cover.ending or Cause.INCONCLUSIVE
-        reasons = [*self._oracle.obstacles[:1], _REASONS.get(cause)]
+        reasons = [*self._oracle.obstacles[:1], ending_text(cause, _NARROWER)]
         if cause is Cause.TIME and self._oracle.parametric.default_stall is not None:
             reasons.append("the default stall is long, so try slow_links=0, or a short range for longest_stall")
         if self._cover.of_kind(Kind.MODEL_ERROR):

@@ -15,6 +15,7 @@ from conclave.base.exact import exact
 from conclave.base.extras import extra
 from conclave.base.numerals import plural
 from conclave.base.text import Summarized, brief_of
+from conclave.base.work import is_work_spent
 from conclave.checking.settings.bisection import Bisection, Mark
 from conclave.checking.settings.question import Unopened, fixed_parameters
 from conclave.checking.settings.ranges import Commands
@@ -36,7 +37,15 @@ _SHARE_OF_A_SAMPLE = 1 / 4
 _TIMES_THE_OWN = 3
 """A sample may take that part of the time or work, or this many times as much as the user's own setting."""
 _LACKS = (Cause.TIME, Cause.MEMORY, Cause.DISK)
-_ENDINGS = {Cause.TIME: "out of time; give more --seconds, or fewer ranges", Cause.INTERRUPT: "interrupted"}
+
+
+def ending_text(cause: Cause, smaller: str) -> str:
+    """Name the limit that has ended the work, with its remedies; "" if none has."""
+    lack = "out of work; give --seconds" if is_work_spent() else "out of time; give more --seconds"
+    lacks = {Cause.TIME: lack, Cause.MEMORY: "out of memory; give more --memory"}
+    if cause in lacks:
+        return f"{lacks[cause]}, or {smaller}"
+    return "interrupted" if cause is Cause.INTERRUPT else ""
 
 
 class Sampling:
@@ -71,10 +80,10 @@ class Sampling:
                     self._on_own(self._result([]))
                 self._check_until(lambda: not self._wanted())
                 if any(self._walk(k, bisection)[0] is not None for k, bisection in self._bisections):
-                    return self._result(self._bisections, Cause.TIME, _ENDINGS[Cause.TIME])
+                    return self._result(self._bisections, Cause.TIME, ending_text(Cause.TIME, "fewer ranges"))
         except ENDINGS as problem:
             cause = deadline.cause_of(problem)
-            return self._result(self._bisections, cause, _ENDINGS.get(cause, str(problem)))
+            return self._result(self._bisections, cause, ending_text(cause, "fewer ranges") or str(problem))
         return self._result(self._bisections)
 
     # Choosing the samples
