@@ -17,6 +17,13 @@ from conclave.systems.actors.actor import HANDLERS, Actor, DeclaredAttribute, ov
 _Check = Callable[[type[Actor]], Iterator[ModelMistake]]
 
 
+class _Values(SimpleNamespace):
+    """Stands for a model in which only the parameters are bound."""
+
+    def __declarer__(self, name: str) -> _Values:
+        return self
+
+
 @dataclass(frozen=True)
 class ActorConfig:
     """The actors of one configuration.
@@ -39,7 +46,7 @@ class ActorConfig:
     @property
     def as_model(self) -> Any:
         """The argument for a declaration's ``lambda m: ...``."""
-        return SimpleNamespace(parameters=self.values, **self.values)
+        return _Values(parameters=self.values, **self.values)
 
     def has_bound(self, me: int) -> bool:
         return overrides(self.classes[me], "is_within") and not self.is_widened
@@ -90,7 +97,7 @@ def config_of(cls: type[Actor], parameters: Mapping[str, Any], *checks: _Check) 
             values[name] = given[:1] * n if len(set(given)) == 1 else given
 
     for name, party in parties.items():
-        count = party_argument(party, "count", SimpleNamespace(parameters=values, **parameters))
+        count = party_argument(party, "count", _Values(parameters=values, **parameters))
         if isinstance(party, OneParty):
             values[name] = len(classes)
             names.append(party.title)
