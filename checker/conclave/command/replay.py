@@ -81,13 +81,15 @@ def _replay(args: argparse.Namespace) -> int:
     from conclave.refuting.saved.fitting import MISFIT, why_misfit
     from conclave.refuting.saved.migrating import migrated
     from conclave.refuting.saved.replaying import replay_saved
+    from conclave.refuting.saved.revisions import with_revisions
     from conclave.semantics.results.verdict import Outcome, Run
 
     check_targets(args)
     file, changes = _file_and_changes(args)
     saved = _read(file)
-    name = changes.pop(0) if changes and "=" not in changes[0] else saved.model
-    cls = _model_class(name, is_of_last_run=file is None and name == saved.model)
+    own_name = with_revisions(saved.model, saved.revisions)
+    name = changes.pop(0) if changes and "=" not in changes[0] else own_name
+    cls = _model_class(name, is_of_last_run=file is None and name == own_name)
     parse_parameters(cls, changes)  # raises if one is invalid
     typed = dict(change.split("=", 1) for change in changes)
     texts = saved.parameters_for(cls) | typed

@@ -12,5 +12,6 @@ Start with ``shrinking/``, which rids a counterexample of needless faults and st
 * ``failover/`` measures the usual failover by random runs.
 * ``example_runs.py`` finds a run to draw if nothing is violated, with the short searches of ``lookahead.py``.
 * ``expressions/`` evaluates what a user asks about a state, and ``expression_limits.py`` bounds its time and memory.
+* ``node_versions.py`` says which code a node runs in a rolling upgrade.
 * Explanations and reports share ``answers.py``, ``time_axis.py``, ``run_ending.py`` and ``discarded_identities.py``.
 """

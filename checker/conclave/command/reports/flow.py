@@ -19,6 +19,7 @@ from math import inf
 from conclave.base.extras import extra
 from conclave.command.reports.run_words import lane_name
 from conclave.command.reports.value_columns import value_columns
+from conclave.explaining.node_versions import release_of
 from conclave.explaining.time_axis import TimeAxis
 from conclave.explaining.why.arrows import Arrow, MessageOutcome, arrows_of
 from conclave.language.data.types import Plain
@@ -94,6 +95,20 @@ class MessageFlow:
     @cached_property
     def partitions(self) -> tuple[PartitionSpan, ...]:
         return partition_spans(self.trace)
+
+    @cached_property
+    def releases(self) -> list[tuple[LaneSpan, str]]:
+        """In a rolling upgrade, the intervals in which a node has one version, with its name."""
+        spans = []
+        for lane, party in enumerate(self.lanes):
+            names = [release_of(self.trace.model, state, party) for state in self.trace.states]
+            stretches = ((name, [*states]) for name, states in groupby(range(len(names)), names.__getitem__) if name)
+            spans += [(LaneSpan(lane, states[0], states[-1]), name) for name, states in stretches]
+        return spans
+
+    def releases_at(self, position: int) -> dict[int, str]:
+        """Return the version of each lane that has one, in a state."""
+        return {span.lane: name for span, name in self.releases if span.first <= position <= span.last}
 
     @cached_property
     def arrow_numbers(self) -> dict[Arrow, int]:

@@ -37,9 +37,14 @@ def cell_of(value: Any) -> Cell | None:
     return None if location is None else Cell(*location)
 
 
+def is_self(model: Model, value: Any) -> bool:
+    """Return whether a value is the model, or the ``self`` of one version of an upgrade, which has the same state."""
+    return issubclass(type(value), Model) and vars(value) is vars(model)
+
+
 def part_of(model: Model, container: Any, key: Any) -> Cell | None:
     """Return the cell of a variable of the model, an entry of a map, or a field of a record."""
-    if container is model:
+    if is_self(model, container):
         return Cell(key) if key in model.variables and key not in model.networks else None
     whole = cell_of(container)
     return None if whole is None else inner_cell(model, whole, key)

@@ -20,6 +20,7 @@ from conclave.diagnosing.recording.cells import (
     cell_value,
     changed_cells,
     inner_cell,
+    is_self,
     part_of,
     show_cell,
     show_value,
@@ -43,7 +44,7 @@ from conclave.language.classes.model_state import sent_messages
 from conclave.language.data.read_tracking import locations_read
 from conclave.language.data.values import View, to_view
 from conclave.language.diagnostics.source_positions import is_conclave_file
-from conclave.language.model import Model, State
+from conclave.language.model import Model, Rule, State
 from conclave.language.party import OneParty
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.frontend.source import MUTATING_METHODS
@@ -327,7 +328,7 @@ class Observer:
         if cell is not None and self._is_current(container.content):
             outer_keys = whole.sources if whole is not None and whole.kind is ValueKind.CELL else ()
             notes = [self._read(cell, self._model.dump(), [*outer_keys, key])]
-        elif container.content is self._model and key.content in self._model.parameters:
+        elif is_self(self._model, container.content) and key.content in self._model.parameters:
             notes = [Value(ValueKind.PARAMETER, key.content, shown or str(content))]
         elif isinstance(site.node, ast.Attribute) and isinstance(notes[-1], Value):  # a property
             notes = [replace(notes[-1], name=_without_self(site))]
@@ -336,7 +337,7 @@ class Observer:
             name = whole.name + (f".{key.content}" if is_field else f"[{self._show(key.content)}]")
             within = (*whole.within, attrgetter(key.content) if is_field else itemgetter(key.content))
             notes = [replace(whole, name=name, shown=shown, sources=_values([*whole.sources, key]), within=within)]
-        elif container.content is self._model and shown:
+        elif is_self(self._model, container.content) and shown:
             notes = [self._class_constant(key.content, content)]
         self._notes += _unwrapped(notes)
         return content
@@ -381,10 +382,10 @@ class Observer:
         if name in QUANTIFIERS and content is (name == "any"):
             notes = _last_element(notes)
         is_summary = isinstance(content, int) and name not in ("isinstance", "bool", "int")
-        if receiver is not None and receiver.content is self._model:
+        if receiver is not None and is_self(self._model, receiver.content):
             kind = ValueKind.CLOCK if name in _CLOCKS else kind
             text = f"{name}({', '.join(map(self._shown, arguments))})"
-            cells = [] if name in _CLOCKS else self._cells_behind(call, arguments)
+            cells = [] if name in _CLOCKS else self._cells_behind(receiver.content, call, arguments)
             notes += [self._read(cell, call.state) for cell in cells]
             is_summary |= bool(cells and self._show(content))
         self._note_hidden_writes(call, notes)
@@ -403,11 +404,11 @@ class Observer:
                     if not any(map(cell.overlaps, known)):
                         self._write(call, cell, notes)
 
-    def _cells_behind(self, call: _Start, arguments: Sequence[_Held]) -> list[Cell]:
+    def _cells_behind(self, receiver: Model, call: _Start, arguments: Sequence[_Held]) -> list[Cell]:
         """Return what one of Conclave's methods has read, such as ``is_alive``, by a call on a copy of the state."""
         model = self._model
         node = call.site.node
-        method = getattr(model, callee_name(node))
+        method = getattr(receiver, callee_name(node))
         is_conclaves = isinstance(method, MethodType) and is_conclave_file(method.__code__.co_filename)
         if not is_conclaves or [held.node for held in arguments] != node.args:
             return []
@@ -432,7 +433,7 @@ class Observer:
         elif name == "restart_timer" and arguments:
             method, *keys = (argument.content for argument in arguments)
             for timer in timing_of(self._model).timers.values():
-                is_of_method = timer.timeout.rule.function is getattr(method, "__func__", None)
+                is_of_method = _is_timeout_of(timer.timeout.rule, method)
                 if is_of_method and keys == [to_view(key.type, key.value) for key in timer.arguments]:
                     self._recording.restarts.append(Restart(*self._effect(call.site, arguments), timer))
 
@@ -468,7 +469,7 @@ class Observer:
         return notes
 
     def _is_data(self, content: Any) -> bool:
-        return content is not self._model and not isinstance(content, super | type | ModuleType)
+        return not is_self(self._model, content) and not isinstance(content, super | type | ModuleType)
 
     def _shown(self, held: _Held) -> str:
         """Format an object as its note does, which may know its type."""
@@ -476,7 +477,15 @@ class Observer:
         return self._show(held.content) if value is None else value.shown
 
     def _show(self, content: Any) -> str:
-        return "" if content is self._model else show_value(self._model, content)
+        return "" if is_self(self._model, content) else show_value(self._model, content)
+
+
+def _is_timeout_of(rule: Rule, method: Any) -> bool:
+    """In an upgrade, a call restarts the timeout of that name in whichever version the node runs."""
+    function = getattr(method, "__func__", None)
+    if rule.release and rule.handler is not None and function is not None:
+        return bool(rule.handler.__name__ == function.__name__)
+    return rule.function is function
 
 
 def _unwrapped(notes: Iterable[_Note]) -> Iterator[Value | Branch]:

@@ -11,7 +11,7 @@ from conclave.base.work import RECORDED_STEP, spend
 from conclave.diagnosing.recording.events import Recording, Value, ValueKind
 from conclave.diagnosing.recording.observer import Observer
 from conclave.diagnosing.recording.rewriting import is_authored, observed_code
-from conclave.language.model import Model, State
+from conclave.language.model import Model, Rule, State
 from conclave.language.steps import Step
 from conclave.language.timeouts.waits import is_wait
 from conclave.semantics.interpreter.instrumented import Instrumentation, user_functions
@@ -58,8 +58,9 @@ class Recorder(Interpreter):
         recording.obstacle = obstacle
         return recording
 
-    def records(self, function: Callable[..., Any]) -> bool:
-        return function in self._known
+    def records(self, rule: Rule) -> bool:
+        """Return whether the author has written a rule."""
+        return (rule.handler if rule.release else rule.function) in self._known
 
     def _record(self, state: State, step: Step) -> Recording:
         check_deadlines()

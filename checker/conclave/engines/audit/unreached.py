@@ -13,6 +13,8 @@ from typing import NamedTuple
 from conclave.base.errors import ModelMistake
 from conclave.language.classes.bytecode import functions_of, is_environment_class
 from conclave.language.classes.referenced_names import reachable_names
+from conclave.language.diagnostics.source_positions import is_conclave_file
+from conclave.language.model import Model
 from conclave.semantics.frontend import core
 from conclave.semantics.frontend.lowering import lower
 from conclave.semantics.native.branches import BranchFinder
@@ -36,7 +38,7 @@ class _DeadBlock(NamedTuple):
 def find_unreached(system: TransitionSystem, reached: Collection[core.Node | None]) -> UnreachedCode:
     """``reached`` holds the syntax nodes that some transition or predicate reached."""
     cls = type(system.model)
-    own_functions = _lowered([cls])
+    own_functions = _own_functions(system.model)
     dead = [block for function in own_functions for block in _dead_blocks(function, function.body, (), reached)]
     reached_lines = {(node.at.file, node.position.line) for node in reached if isinstance(node, core.Statement)}
 
@@ -49,6 +51,17 @@ def find_unreached(system: TransitionSystem, reached: Collection[core.Node | Non
         return UnreachedCode((), dead_code)
     noted = ranges(block for block in _Coverage(system, reached).unexplained() if block.function in own_functions)
     return UnreachedCode(tuple(sorted({*noted})), dead_code)
+
+
+def _own_functions(model: Model) -> list[core.Function]:
+    """Those of the model's class, or of the class of each version. Of a rule without a node, only one copy runs."""
+    merge = getattr(type(model), "__merge__", None)
+    if merge is None:
+        return _lowered([type(model)])
+    rules = {version.function(name) for version in merge.versions for name in version.rules}
+    used = {version.function(name) for version, name in merge.steps.values()}
+    used |= {version.function(name) for name, having in merge.shared_faults.items() for version in having}
+    return _lowered((version.model for version in merge.versions), rules - used)
 
 
 def _range_to_name(block: _DeadBlock, reached_lines: Collection[Line]) -> Iterator[UnreachedLines]:
@@ -128,11 +141,12 @@ class _Coverage:
         return reachable_names(type(self._model), [node.name for node in nodes if isinstance(node, core.Attribute)])
 
 
-def _lowered(classes: Iterable[type]) -> list[core.Function]:
+def _lowered(classes: Iterable[type], left_out: Collection[object] = ()) -> list[core.Function]:
     functions = []
     for function in dict.fromkeys(functions_of(classes)):
-        with suppress(ModelMistake):  # it has no source, so no rule calls it
-            functions.append(lower(function))
+        if function not in left_out and not is_conclave_file(function.__code__.co_filename):
+            with suppress(ModelMistake):  # it has no source, so no rule calls it
+                functions.append(lower(function))
     return functions
 
 

@@ -5,16 +5,16 @@ import os
 from collections.abc import Mapping, Sequence
 from contextlib import ExitStack
 from functools import cache
+from itertools import permutations
 from typing import Any
 
-from conclave.base.errors import UsageError
+from conclave.base.errors import NAMESAKES, UsageError
 from conclave.language.election import Election
 from conclave.language.faults.upgrades import RELEASES, releases_of
 from conclave.language.model import Model
-from conclave.loading.versions.git import git
 from conclave.loading.versions.merging import Merge
-from conclave.loading.versions.old_tree import Finder, ModelVersion, load_version, root_of_repository
-from conclave.loading.versions.paths import ARROW, names_revision, split_revision
+from conclave.loading.versions.old_tree import Finder, ModelVersion, commit_of, load_version
+from conclave.loading.versions.paths import ARROW, LOADED_COMMITS, names_revision, split_revision
 from conclave.loading.versions.version import Version
 
 
@@ -32,7 +32,7 @@ def find_version(name: str, find_model: Finder) -> ModelVersion:
     if not names_revision(name):
         return ModelVersion("", find_model(name))
     revision, path = split_revision(name)
-    commit = git(root_of_repository(path.partition(":")[0]), "rev-parse", "--revs-only", "--end-of-options", revision)
+    commit = LOADED_COMMITS[revision, os.path.abspath(path)] = commit_of(revision, path)
     return _of_revision(name, find_model, commit, os.path.abspath(path))
 
 
@@ -50,7 +50,10 @@ def merged(*versions: ModelVersion) -> type[Election]:
     if not 2 <= len(versions) <= len(RELEASES):
         raise UsageError(f"an upgrade has from 2 to {len(RELEASES)} versions, not {len(versions)}")
     models: list[Any] = [version.model for version in versions]
-    return Merge([*map(Version, models, releases_of(len(versions)))]).model
+    merge = Merge([*map(Version, models, releases_of(len(versions)))])
+    files = {file for version in merge.versions for file in version.files}
+    NAMESAKES.update(one for one, other in permutations(files, 2) if os.path.basename(one) == os.path.basename(other))
+    return merge.model
 
 
 def upgrade_parameters[T](model: type[Model], shared: Mapping[str, T], own: Sequence[Mapping[str, T]]) -> dict[str, T]:

@@ -266,6 +266,12 @@ def root_of_repository(path: Path | str = ".") -> Path:
     return Path(git(folder, "rev-parse", "--show-toplevel").removesuffix("\n")).resolve()
 
 
+def commit_of(revision: str, path: str) -> str:
+    """Return the hash that a revision means in the repository of a model's file; empty if there is none."""
+    root = root_of_repository(path.partition(":")[0])
+    return git(root, "rev-parse", "--revs-only", "--end-of-options", f"{revision}^{{}}").strip()
+
+
 def files_in(root: Path, pattern: str) -> list[Path]:
     """Return the tracked and untracked files that match ``pattern`` and are not ignored."""
     names = _git_list(root, "ls-files", "--cached", "--others", "--exclude-standard", "--", pattern)

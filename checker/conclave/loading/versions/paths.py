@@ -7,6 +7,9 @@ from pathlib import Path
 ARROW = " -> "
 """It joins the versions in the name of a rolling upgrade."""
 
+LOADED_COMMITS: dict[tuple[str, str], str] = {}
+"""By a revision and an absolute path, the commit from which that version was last loaded."""
+
 
 def split_revision(name: str) -> tuple[str, str]:
     """Return the revision in the name of a version, or "" if it has none, and the rest."""

@@ -38,6 +38,11 @@ class Version:
     def members(self) -> dict[str, Any]:
         return {name: member for base in self.classes for name, member in vars(base).items()}
 
+    @property
+    def files(self) -> set[str]:
+        functions = (member for base in self.classes for member in vars(base).values())
+        return {function.__code__.co_filename for function in functions if isinstance(function, FunctionType)}
+
     def is_of_environment(self, name: str) -> bool:
         """Return whether a name is Conclave's, whether or not the version defines it anew, unless as a rule."""
         if any(describe_mark(vars(base).get(name)) for base in self.classes):

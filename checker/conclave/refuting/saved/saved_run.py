@@ -24,6 +24,7 @@ from conclave.language.timeouts.waits import has_waits, is_wait, ticks_of
 from conclave.language.timers import START_OF_RUN, has_instants
 from conclave.loading.corrections import former_defaults
 from conclave.loading.versions.paths import relocated
+from conclave.refuting.saved.revisions import with_commits
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 from conclave.semantics.traces.absolute_counters import with_absolute_counters
@@ -66,6 +67,8 @@ class SavedRun:
     """With a ``drift_rate``, the rate of each clock as a fraction."""
     saved_with: str = VERSION
     """The version of Conclave. Those before 0.16.0 wrote none."""
+    revisions: dict[str, str] = field(default_factory=dict)
+    """For each commit in ``model``, what the user has called it, such as ``HEAD``."""
 
     def parameters_for(self, cls: type[Model]) -> dict[str, str]:
         """Leave out those that the model has lost since the run was saved, and add the defaults that it has lost."""
@@ -79,8 +82,9 @@ class SavedRun:
         fields = {"format": _FORMAT, **asdict(self)}
         if folder is not None:
             fields["model"] = relocated(self.model, lambda path: os.path.relpath(path, folder))
-        if not self.clock_rates:
-            del fields["clock_rates"]
+        for optional in ("clock_rates", "revisions"):
+            if not fields[optional]:
+                del fields[optional]
         steps = ",\n".join(f"    {json.dumps(step)}" for step in fields.pop("steps"))
         head = "".join(f'  "{key}": {json.dumps(value)},\n' for key, value in fields.items())
         return f'{{\n{head}  "steps": [\n{steps}\n  ]\n}}\n'
@@ -113,8 +117,9 @@ def save(result: Run, verdict: Verdict) -> SavedRun:
         from conclave.language.instants import clock_variables
 
         initial = {name: text for name, text in initial.items() if name not in (START_OF_RUN, *clock_variables(model))}
+    model_name, revisions = with_commits(result.name)
     return SavedRun(
-        model=result.name,
+        model=model_name,
         parameters=parameters,
         property=verdict.property,
         beyond=verdict.beyond,
@@ -123,6 +128,7 @@ def save(result: Run, verdict: Verdict) -> SavedRun:
         loop_start=trace.loop_start,
         steps=[saved_step(model, step.rule, step.step) for step in trace],
         clock_rates={name: str(rate) for name, rate in fixed_rates(model).items()},
+        revisions=revisions,
     )
 
 
@@ -182,5 +188,12 @@ def parse_saved_run(data: Any) -> SavedRun:
     version = data.get("saved_with", "")
     if "saved_with" in data and not is_version(version):
         raise ValueError('"saved_with" is not a version of Conclave')
+    revisions = data.get("revisions", {})
+    if not isinstance(revisions, dict) or not all(_is_revision(name) for name in revisions.values()):
+        raise ValueError('"revisions" does not give each commit a name, such as "HEAD"')
     fields = {key: data[key] for key in kinds}
-    return SavedRun(**fields, loop_start=start, steps=steps, clock_rates=rates, saved_with=version)
+    return SavedRun(**fields, loop_start=start, steps=steps, clock_rates=rates, saved_with=version, revisions=revisions)
+
+
+def _is_revision(name: object) -> bool:
+    return isinstance(name, str) and name.isprintable()

@@ -5,6 +5,7 @@ from types import FunctionType
 
 from conclave.language.classes.bytecode import is_environment_class, is_user_class
 from conclave.language.classes.referenced_names import names_in_user_code
+from conclave.language.faults.upgrades import Upgrades
 from conclave.language.model import Model
 from conclave.regression.suites.result import SuiteResult
 from conclave.semantics.interpreter.subject import Traits
@@ -38,6 +39,8 @@ def _dead_code(run: Run) -> DeadCode:
 def _idle_hooks(model: Model) -> Iterator[Line]:
     """Yield the lines of the model's hooks whose fault is off, unless its own code may call them or the fault."""
     cls = type(model)
+    if isinstance(model, Upgrades):  # each of its stops and starts calls them
+        return
     for hook, (step, budget) in _HOOKS.items():
         function = vars(cls).get(hook)
         is_off = model.parameters.get(budget) == 0

@@ -11,7 +11,7 @@ from enum import Enum
 from functools import partial
 from pathlib import Path
 
-from conclave.base.errors import Position
+from conclave.base.errors import NAMESAKES, REVISION_FOLDERS, Position
 from conclave.base.numerals import plural
 from conclave.language.coordination import Coordination
 from conclave.language.data.data_types import ClassType, UnionType
@@ -70,12 +70,20 @@ def doc_summary(doc: str) -> str:
 def short_place(position: Position) -> str:
     """Return text such as ``vote.py:22``. A shipped file keeps its subfolder, since its base may have the same name."""
     path = Path(position.file)
+    if _needs_path(position):
+        return f"{position.short_file}:{position.line}"
     folder = next(filter(position.file.startswith, SHIPPED_DIRS), path.parent)
     return f"{path.relative_to(folder)}:{position.line}"
 
 
+def _needs_path(position: Position) -> bool:
+    return position.file in NAMESAKES or any(map(Path(position.file).is_relative_to, REVISION_FOLDERS))
+
+
 def format_position(position: Position) -> str:
     """Format as ``models/bully.py:31``, or as ``short_place`` does outside the working directory."""
+    if _needs_path(position):
+        return short_place(position)
     try:
         return f"{Path(position.file).resolve().relative_to(Path.cwd())}:{position.line}"
     except ValueError:

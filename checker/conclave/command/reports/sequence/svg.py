@@ -32,6 +32,7 @@ from conclave.command.reports.sequence.labels import CHAR_WIDTH, LINE_HEIGHT, Ar
 from conclave.command.reports.sequence.layout import DESKTOP_WIDTH, layout_sequence
 from conclave.command.reports.timeline.diagram import timeline_svg
 from conclave.explaining.why.arrows import Arrow, MessageOutcome
+from conclave.language.faults.version_views import releases_in
 from conclave.semantics.traces.narrator import Narrator
 from conclave.semantics.traces.trace import Trace
 from conclave.semantics.traces.trace_text import format_step, truncate
@@ -47,6 +48,7 @@ _CAPTION_LINE_HEIGHT = 18.0
 _CAPTION_CHAR_WIDTH = 8.2
 _NAME_CHAR_WIDTH = 7.6
 _VALUE_CHARS = 60
+_NEWEST_TINT = 0.16
 _MIN_LENGTH = 1e-6
 """Replaces the length of a segment whose ends coincide, so that it can be divided by."""
 
@@ -86,7 +88,7 @@ def draw_sequence(
     head = element("svg", *_lane_names(layout), **_svg_attributes(layout.width, _HEADER_HEIGHT, "names"))
     body = element(
         "svg",
-        join([*rows, *_draw_lanes(layout), shade]),
+        join([*rows, *_draw_releases(layout), *_draw_lanes(layout), shade]),
         join(_draw_arrow(layout, line) for line in layout.lines),
         join(_draw_box(layout, box) for box in layout.boxes.values()),
         join(_draw_lane_stars(layout)),
@@ -284,6 +286,22 @@ def _draw_duplications(layout: SequenceLayout) -> Iterator[Markup]:
         yield element("circle", class_="doubled", cx=point.x, cy=point.y, r=4.0, data_step=number)
         if label is not None:
             yield element("g", _draw_label(label, "doubled"))
+
+
+def _draw_releases(layout: SequenceLayout) -> Iterator[Markup]:
+    """Name the version of each node at both ends of its lane, and tint the lane the more, the newer its version is."""
+    flow = layout.flow
+    releases = releases_in(flow.trace.model)
+    width = layout.spacing - 8
+    for span, name in flow.releases:
+        top, bottom = layout.extent(span.first, span.last)
+        tint = f"{_NEWEST_TINT * releases.index(name) / (len(releases) - 1):.2f}"
+        place = {"x": layout.lane_x(span.lane) - width / 2, "y": top, "width": width, "height": bottom - top}
+        yield element("rect", class_="release", fill_opacity=tint, rx=6, **place)
+
+    for position, y in ((0, layout.row_y(0)), (len(flow.trace.states) - 1, layout.bottom - 11)):
+        for lane, name in flow.releases_at(position).items():
+            yield element("text", name, class_="release-name", x=layout.lane_x(lane) + BAND_WIDTH / 2 + 4, y=y + 4)
 
 
 def _draw_lanes(layout: SequenceLayout) -> Iterator[Markup]:

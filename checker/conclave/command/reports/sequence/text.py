@@ -97,7 +97,8 @@ class _TextDiagram:
     def lines(self, max_lines: int | None) -> list[str]:
         header = ["".join(line).rstrip() for line in self._header()]
         start = [_Line("".join(line), 0, 0) for line in self._initial_lines()]
-        footer = self._footer()
+        footer = [*self._release_lines(len(self.flow.trace.states) - 1), *self._footer()]
+        header += self._release_lines(0) if self.flow.trace.steps else []
 
         rows: Sequence[int | Fold] = self.margin.rows
         if max_lines is not None:
@@ -119,6 +120,15 @@ class _TextDiagram:
                     self.lanes.put_centered(line, lane, "leads")
             yield line
         yield from self.lanes.value_lines(0)
+
+    def _release_lines(self, position: int) -> list[str]:
+        """In a rolling upgrade, a line has the version of each node."""
+        releases = self.flow.releases_at(position)
+        has_room = all(len(f"{name} version") < self.lanes.lane_width for _, name in self.flow.releases)
+        line = [" "] * self.lanes.width
+        for lane, name in releases.items():
+            self.lanes.put_centered(line, lane, f"{name} version" if has_room else name)
+        return ["".join(line).rstrip()] if releases else []
 
     def _footer(self) -> list[str]:
         footer = [" "] * self.lanes.width

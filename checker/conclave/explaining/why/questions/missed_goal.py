@@ -83,7 +83,7 @@ class MissedGoal:
         """Return the author's rules that run in the period, or else last at each live node; the latest first."""
         recorder = self._wording.history.recorder
         own = [step for step in self._trace if is_own_rule(step.rule) or step.rule.expiry is not None]
-        own = [step for step in own if step.rule.function is not None and recorder.records(step.rule.function)]
+        own = [step for step in own if recorder.records(step.rule)]
         live = [step for step in own if not self._wording.events.is_down(self._trace.states[-1], step.actor)]
         last = [step for step in own if step.number > self._period.start]
         last = last or list({step.actor: step for step in live}.values())

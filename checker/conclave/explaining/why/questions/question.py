@@ -8,6 +8,7 @@ from conclave.base.errors import UsageError
 from conclave.diagnosing.recording.cells import cell_name, cell_type
 from conclave.diagnosing.recording.events import Cell
 from conclave.explaining.expressions.user_expressions import parse_expression
+from conclave.explaining.node_versions import written_name
 from conclave.language.data.data_types import UnionType
 from conclave.language.data.types import MapType, OptionalType, Plain, RecordType, Type
 from conclave.language.diagnostics.mistakes import did_you_mean
@@ -32,9 +33,13 @@ class RulePattern:
     name: str
     arguments: Mapping[str, str]
 
+    def names(self, rule: Rule) -> bool:
+        """In an upgrade, the author's name means the rule of each version."""
+        return self.name in (rule.method, written_name(rule))
+
     def matches(self, rule: Rule, step: Step) -> bool:
         given = (one for one in step.arguments if one.name in self.arguments)
-        return rule.method == self.name and all(self._fits(one.name, one.type, one.value) for one in given)
+        return self.names(rule) and all(self._fits(one.name, one.type, one.value) for one in given)
 
     def matches_message(self, model: Model, rule: Rule, message: Message) -> bool:
         """Return whether a handler would receive a message in such a step."""

@@ -14,6 +14,7 @@ from typing import NamedTuple
 from conclave.base.errors import Beyond, Position
 from conclave.base.work import portion
 from conclave.diagnosing.recording.events import Branch, Recording
+from conclave.explaining.node_versions import is_of_other_version, owner_of
 from conclave.explaining.why.continuation import is_scheduled
 from conclave.explaining.why.finding_rows import join_labels
 from conclave.explaining.why.questions.rules import why_stopped
@@ -58,7 +59,7 @@ class RuleTable:
     def rows(self) -> Iterator[DecidingFact]:
         recorder = self._history.recorder
         rules = [rule for rule in self._trace.model.rules if is_own_rule(rule)]
-        rows = [row for rule in rules if rule.function and recorder.records(rule.function) for row in self._rows(rule)]
+        rows = [row for rule in rules if recorder.records(rule) for row in self._rows(rule)]
         when = "At the end"
         if len(self._period) > 1:
             when = "In the loop" if self._is_loop else self._since
@@ -96,11 +97,16 @@ class RuleTable:
             yield _row(rule, "", f"{rest} more of its steps are not listed", [])
 
     def _instances(self, rule: Rule) -> Iterator[Step]:
-        """Yield one step for each choice of arguments, whatever it draws at random, unless its node ends down."""
+        """Yield one step for each choice of arguments, whatever it draws at random, unless its node ends down.
+
+        In an upgrade, the node has to end in the version of the rule.
+        """
         states = [self._trace.states[at] for at in (self._period if self._is_loop else self._period[-1:])]
         seen = set()
         for step in self._history.recorder.steps(states[-1], [rule]):
             actor = actor_of(rule, step)
+            if all(is_of_other_version(self._trace.model, state, rule, owner_of(rule, step)) for state in states):
+                continue
             if instance_of(rule, step) not in seen:
                 seen.add(instance_of(rule, step))
                 if actor is None or not all(self._events.is_down(state, actor) for state in states):

@@ -13,6 +13,7 @@ from conclave.base.numerals import plural
 from conclave.diagnosing.recording.cells import cell_value
 from conclave.diagnosing.recording.events import Cell
 from conclave.explaining.answers import Section
+from conclave.explaining.node_versions import is_of_other_version, owner_of, release_of
 from conclave.explaining.why.arrows import MessageOutcome
 from conclave.explaining.why.blame import FaultEvents
 from conclave.explaining.why.questions.listing import Listing
@@ -53,17 +54,18 @@ class RuleAnswers:
 
     def sections(self, pattern: RulePattern, at: int) -> tuple[Section, ...]:
         """Describe a rule in state ``at``, and its steps up to there. ``at`` may be a last step that fails."""
-        rule = next(rule for rule in self._model.rules if rule.name == pattern.name)
+        rules = [rule for rule in self._model.rules if rule.name == rule.method and pattern.names(rule)]
         taken = [step.number for step in self._trace[:at] if pattern.matches(step.rule, step.step)]
         at = min(at, len(self._trace.states) - 1)
-        present = self._instances(pattern, rule, at) if rule.network is None else self._messages(pattern, rule, at)
+        present = (self._instances if rules[-1].network is None else self._messages)(pattern, rules, at)
         executions = tuple(self._executions(taken)) or (DecidingFact("it has not run"),)
         return Section(describe_state(at), tuple(present)), Section("when it ran", executions)
 
     def timer_since(self, pattern: RulePattern, at: int) -> int:
         """Return the state in which the timer of a rule has last started or stopped."""
         timers = timing_of(self._model).timers.values()
-        timer = next(one for one in timers if pattern.matches(one.timeout.rule, Step(pattern.name, one.arguments)))
+        named = [one for one in timers if pattern.matches(one.timeout.rule, Step(pattern.name, one.arguments))]
+        timer = next((one for one in named if self._history.timer_start(one, at)), named[-1])
         if (start := self._history.timer_start(timer, at)) is not None:
             return start.number
         points = self._history.points_back(self._history.rule_of(timer), self._history.point(at))
@@ -97,31 +99,42 @@ class RuleAnswers:
 
     # The steps that it could take.
 
-    def _instances(self, pattern: RulePattern, rule: Rule, at: int) -> Iterator[DecidingFact]:
-        steps = (
-            step for step in self._history.recorder.steps(self._trace.states[at], [rule]) if pattern.matches(rule, step)
-        )
-        for step in islice(steps, _MAX_INSTANCES):
+    def _candidates(self, pattern: RulePattern, rules: Sequence[Rule], at: int) -> Iterator[tuple[Rule, Step]]:
+        """Yield the steps that a question names. If several versions have the rule, a node has that of its own."""
+        state = self._trace.states[at]
+        for rule in rules:
+            for step in filter(partial(pattern.matches, rule), self._history.recorder.steps(state, [rule])):
+                release = release_of(self._model, state, owner_of(rule, step))
+                if release == rule.release or all(other.release != release for other in rules):
+                    yield rule, step
+
+    def _instances(self, pattern: RulePattern, rules: Sequence[Rule], at: int) -> Iterator[DecidingFact]:
+        steps = self._candidates(pattern, rules, at)
+        for rule, step in islice(steps, _MAX_INSTANCES):
             yield self._status(rule, step, str(step), at)
             if (timer := self._history.timer_of(step)) is not None:
                 yield from self._restarts(timer, at)
         if rest := sum(1 for _ in steps):
             yield DecidingFact(f"{plural(rest, 'further instance')}: name the arguments to see one")
 
-    def _messages(self, pattern: RulePattern, rule: Rule, at: int) -> Iterator[DecidingFact]:
-        steps = self._history.recorder.steps(self._trace.states[at], [rule])
-        waiting = [step for step in steps if pattern.matches(rule, step)]
-        yield from (self._status(rule, step, str(step), at) for step in waiting[:_MAX_INSTANCES])
+    def _messages(self, pattern: RulePattern, rules: Sequence[Rule], at: int) -> Iterator[DecidingFact]:
+        waiting = list(self._candidates(pattern, rules, at))
+        yield from (self._status(rule, step, str(step), at) for rule, step in waiting[:_MAX_INSTANCES])
         if not waiting:
             yield DecidingFact("it is disabled: no such message can arrive next")
 
         missed = (MessageOutcome.LOST, MessageOutcome.DROPPED, MessageOutcome.VANISHED)
         lost = [arrow for arrow in self._history.arrows if arrow.outcome in missed and (arrow.end or 0) <= at]
-        lost = [arrow for arrow in lost if pattern.matches_message(self._model, rule, arrow.message)]
+        lost = [
+            arrow for arrow in lost if any(pattern.matches_message(self._model, rule, arrow.message) for rule in rules)
+        ]
         yield from (DecidingFact(self._events.describe_loss(arrow)) for arrow in lost[-_MAX_PATHS:])
 
     def _status(self, rule: Rule, step: Step, name: str, at: int) -> DecidingFact:
         state = self._trace.states[at]
+        if is_of_other_version(self._model, state, rule, owner := owner_of(rule, step)):
+            release = release_of(self._model, state, owner)
+            return DecidingFact(f"{name} is disabled: {self._events.name(owner)} runs the {release} version")
         recording = self._history.recorder.step(state, step)
         if (guard := recording.false_guard) is not None:
             return DecidingFact(f"{name} is disabled {self._since(rule, step, at)}", self._listing.of_guard(guard, at))
@@ -147,11 +160,16 @@ class RuleAnswers:
         def passes_guards(point: Point) -> bool:
             return not isinstance(self._history.recorder.step(point.state, step).obstacle, Disabled)
 
-        points = self._history.points_back(rule, self._history.point(at))
-        change = next(((later, earlier) for later, earlier in pairwise(points) if passes_guards(earlier)), None)
+        def is_replaced(point: Point) -> bool:
+            return is_of_other_version(self._model, point.state, rule, owner_of(rule, step))
+
+        pairs = pairwise(self._history.points_back(rule, self._history.point(at)))
+        change = next(((later, one) for later, one in pairs if is_replaced(one) or passes_guards(one)), None)
         if change is None:
             return "from the start"
         since, last = change
+        if is_replaced(last):
+            return f"since step {since.at}, in which the node gets the {rule.release} version"
         if not self._history.is_reached_by_time(since):
             return f"since step {since.at}"
         *_, first = takewhile(passes_guards, self._history.points_back(rule, last))

@@ -12,6 +12,7 @@ from typing import Any
 from conclave.base.errors import ModelMistake
 from conclave.diagnosing.recording.events import Branch, Effect, Site
 from conclave.diagnosing.recording.rewriting import is_authored, stored_names
+from conclave.explaining.node_versions import self_of
 from conclave.explaining.why.slicing.possible_effects import EffectKind, Key, PossibleEffect
 from conclave.language.data.data_types import UnionType
 from conclave.language.data.types import Plain
@@ -25,6 +26,8 @@ ANY = object()
 
 _Known = Mapping[tuple[int, str], Plain]
 """The values of some local names, by the depth of their function below the rule."""
+_SELF = (-1, "self")
+"""The key of the model, which in an upgrade differs by version."""
 
 _KindTest = tuple[set[str], bool]
 """Some kinds of messages, and whether a message has to be of one of them or of none."""
@@ -73,6 +76,7 @@ class Addressing:
         return [ANY if value is None else value for value in self._key_values(line, known)]
 
     def _key_values(self, line: PossibleEffect, known: _Known) -> list[Plain]:
+        known = {**known, _SELF: self_of(self._model, line.rule)}
         values = (self._value(key.expression, key.stack, known) for key in _keys_of(line))
         return [ANY if isinstance(value, View) else value for value in values]
 
@@ -132,9 +136,9 @@ class Addressing:
 
     def _value(self, expression: ast.expr | None, stack: Sequence[Site], known: _Known) -> Plain:
         """Evaluate an expression such as ``(i + 1) % self.n``. Return ``ANY`` if it may depend on the state."""
-        if expression is None or any(map(self._may_vary, ast.walk(expression))):
+        if expression is None or any(self._may_vary(node, known[_SELF]) for node in ast.walk(expression)):
             return ANY
-        names: dict[str, Any] = {"self": self._model}
+        names: dict[str, Any] = {"self": known[_SELF]}
         for name in {node.id for node in _names_in(expression)} - {"self"}:
             names[name] = known.get((len(stack) - 1, name), ANY)
             if names[name] is ANY:
@@ -167,18 +171,18 @@ class Addressing:
         assignments = (node for node in function.nodes if isinstance(node, ast.Assign))
         return next((node.value for node in assignments if node.targets == stores), None)
 
-    def _may_vary(self, node: ast.AST) -> bool:
+    def _may_vary(self, node: ast.AST, model: Model) -> bool:
         if isinstance(node, ast.Call):
-            return not self._is_formula(node.func)
+            return not self._is_formula(node.func, model)
         return isinstance(node, ast.Attribute) and node.attr in self._model.variables
 
-    def _is_formula(self, callee: ast.expr) -> bool:
+    def _is_formula(self, callee: ast.expr, model: Model) -> bool:
         """Return whether a method, such as ``self.successor``, reads no variable and calls nothing."""
         match callee:
             case ast.Attribute(ast.Name("self"), name):
-                method = getattr(type(self._model), name, None)
+                method = getattr(type(model), name, None)
                 for source in (one for one in self._sources if one.function is method):
-                    return not any(isinstance(node, ast.Call) or self._may_vary(node) for node in source.nodes)
+                    return not any(isinstance(node, ast.Call) or self._may_vary(node, model) for node in source.nodes)
         return False
 
     def _argument(self, name: str, stack: Sequence[Site]) -> ast.expr | None:

@@ -125,7 +125,7 @@ class History:
     def recording(self, number: int) -> Recording:
         if number not in self._recordings:
             step = self.trace[number - 1]
-            is_authored = step.rule.function is not None and self.recorder.records(step.rule.function)
+            is_authored = self.recorder.records(step.rule)
             is_plain_tick = self._is_tick(number) and not is_authored
             self._recordings[number] = Recording() if is_plain_tick else self.recorder.step(step.before, step.step)
         return self._recordings[number]

@@ -25,6 +25,7 @@ from conclave.diagnosing.recording.events import (
     Write,
     inputs_of,
 )
+from conclave.explaining.node_versions import is_of_other_version, owner_of
 from conclave.explaining.why.arrows import Arrow, MessageOutcome
 from conclave.explaining.why.slicing.addressing import ANY, Addressing
 from conclave.explaining.why.slicing.aims import Aim
@@ -152,7 +153,8 @@ class Obstacles:
             aim = replace(aim, action=self._sending(kinds, aim.keys[1]))
         if line.rule.network is not None:
             for source, target in self._links_to(line, aim.keys):
-                yield from self._of_handler(aim, line, source, target)
+                if self._runs_version_of(line.rule, target):
+                    yield from self._of_handler(aim, line, source, target)
             return
         instances: dict[object, Step] = {}
         for step in islice(self._interpreter.steps(self._trace.initial, [line.rule]), _MAX_CANDIDATES):
@@ -161,8 +163,12 @@ class Obstacles:
         for step in islice(instances.values(), _MAX_INSTANCES):
             keys = tuple(argument.value for argument in instance_of(line.rule, step).arguments)
             is_own_timer = aim.kind is EffectKind.RESTART and (line.rule.method, keys) == (aim.name, aim.keys)
-            if not is_own_timer:
+            if not is_own_timer and self._runs_version_of(line.rule, owner_of(line.rule, step)):
                 yield from self._of_step(aim, line, step)
+
+    def _runs_version_of(self, rule: Rule, process: Plain) -> bool:
+        """Return whether a process runs the version of a rule at some point of the period."""
+        return not all(is_of_other_version(self._model, self._trace.states[at], rule, process) for at in self._period)
 
     def _sending(self, kinds: Iterable[str], target: Plain) -> str:
         return " ".join(filter(None, ["send", " or ".join(sorted(kinds)), "to", self._events.name(target)]))
@@ -241,10 +247,16 @@ class Obstacles:
             yield Obstacle(f"{could} {self._events.name(actor)} is down", node=actor)
             return
 
-        points = self._history.points(line.rule, self._period)
-        recordings = {point: self._history.recorder.step(point.state, step) for point in points}
+        owner = owner_of(line.rule, step)
+        points = list(self._history.points(line.rule, self._period))
+        own = [point for point in points if not is_of_other_version(self._model, point.state, line.rule, owner)]
+        is_throughout = len(own) == len(points)
+        recordings = {point: self._history.recorder.step(point.state, step) for point in own}
         guards = {point: recording.false_guard for point, recording in recordings.items() if recording.false_guard}
         enabled = [point for point, recording in recordings.items() if recording.obstacle is None]
+        during = (
+            self._during if is_throughout else f"while {self._events.name(owner)} runs the {line.rule.release} version"
+        )
         if enabled:
             last = enabled[-1]
             timer = self._history.timer_of(step)
@@ -256,7 +268,7 @@ class Obstacles:
             elif not guards:
                 is_forever = self._trace.loop_start is not None
                 fairness = ", and has no fairness" if is_forever and not line.rule.is_fair else ""
-                text = f"{could} is not taken {self._during}{fairness}"
+                text = f"{could} is not taken {during}{fairness}"
                 yield Obstacle(text, [_unexecuted(line)], actor)
             elif window := self._last_window(recordings):
                 text = f"{could} is not taken while it is enabled, {describe_times(window[0], window[-1])}"
@@ -264,7 +276,7 @@ class Obstacles:
             if branch is not None and (omission := _omission(aim, line, recordings[last])):
                 text = f"if {step} runs {_describe_point(last)}, it {omission}"
                 yield replace(self._stopped(text, branch, last.at), node=actor, step=last.at)
-        elif not guards:
+        elif not guards and own[-1] is points[-1]:
             is_paused = self._events.is_paused(self._last_state, actor)
             how = "suspended" if self._events.is_suspended(self._last_state, actor) else "paused"
             reason = f"{self._events.name(actor)} is {how}" if is_paused else "cannot be taken"
@@ -273,7 +285,7 @@ class Obstacles:
         latest = {decision_of(guard): point for point, guard in guards.items()}
         for point in latest.values():
             varies = bool(enabled) or len(latest) > 1
-            when = _describe_point(point) if varies else self._during
+            when = _describe_point(point) if varies else during
             obstacle = self._stopped(f"{could} is disabled {when}", guards[point], point.at)
             yield replace(obstacle, node=actor, step=point.at if varies else 0)
 

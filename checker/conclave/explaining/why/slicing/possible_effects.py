@@ -16,6 +16,7 @@ from typing import Any, NamedTuple
 from conclave.base.errors import ModelMistake
 from conclave.diagnosing.recording.events import Branch, Effect, Recording, Site, Write
 from conclave.diagnosing.recording.rewriting import assignments_in, defined_name, is_authored, source_text
+from conclave.explaining.node_versions import own_method, self_of, written_name
 from conclave.language.data.data_types import is_record_class
 from conclave.language.data.domains import Record
 from conclave.language.model import Model, Rule
@@ -92,7 +93,8 @@ def possible_effects(model: Model) -> list[PossibleEffect]:
     functions = list(user_functions(type(model)))
     effects: list[PossibleEffect] = []
     for rule in model.rules:
-        effects += _Walk(model, rule, functions).call(rule.function, [model], {}, ())
+        own = self_of(model, rule)
+        effects += _Walk(own, rule, functions).call(rule.handler if rule.release else rule.function, [own], {}, ())
     return effects
 
 
@@ -184,7 +186,8 @@ class _Walk:
             callee = _Variable(callee.name, callee.path[:-1])
 
         if name == "restart_timer" and arguments and isinstance(arguments[0], MethodType):
-            yield from self._effect(EffectKind.RESTART, _Variable(arguments[0].__name__), node, UNKNOWN, scope)
+            for timeout in self._rules_named(arguments[0].__name__):
+                yield from self._effect(EffectKind.RESTART, _Variable(timeout), node, UNKNOWN, scope)
         elif isinstance(callee, ast.FunctionDef):
             parameters = [parameter.arg for parameter in callee.args.args]
             names = scope.names | dict.fromkeys(parameters, UNKNOWN) | dict(zip(parameters, arguments, strict=False))
@@ -201,6 +204,10 @@ class _Walk:
             for function in self._functions:
                 if function.__name__ == name and function is not getattr(type(self._model), name, None):
                     yield from self.call(function, [callee, *arguments], keywords, callers)
+
+    def _rules_named(self, name: str) -> Iterable[str]:
+        """In an upgrade, each version may have a rule of one name."""
+        return dict.fromkeys([name, *(rule.method for rule in self._model.rules if written_name(rule) == name)])
 
     def _effect(
         self, kind: EffectKind, target: Any, node: ast.AST, value: Any, scope: _Scope
@@ -259,7 +266,7 @@ class _Walk:
             return getattr(model, name)
         member = inspect.getattr_static(type(model), name, vars(model).get(name, UNKNOWN))
         if isinstance(member, FunctionType | staticmethod | classmethod):
-            return getattr(model, name)
+            return own_method(model, name)
         return member if isinstance(member, int | str | Enum | type | Record) else UNKNOWN
 
 
