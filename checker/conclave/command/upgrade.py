@@ -72,7 +72,7 @@ def run(args: argparse.Namespace) -> int:
         print(json.dumps(upgrade_as_dict(upgrade.result), indent=2))
     elif rollouts:
         print(rollouts_text(rollouts))
-    _write(args, shown)
+    _write(args, shown, upgrade.result)
     return exit_status(upgrade.result.statuses)
 
 
@@ -125,11 +125,12 @@ def _show_failure(args: argparse.Namespace, result: UpgradeResult) -> Run:
     return found
 
 
-def _write(args: argparse.Namespace, result: Run) -> None:
+def _write(args: argparse.Namespace, result: Run, rows: UpgradeResult) -> None:
     from conclave.command.run import save_counterexample
+    from conclave.command.upgrade_head import overview_of
     from conclave.command.write_reports import announce_report, write_run
 
-    write_run(args, result)
+    write_run(args, result, overview_of(rows, result))
     if args.save:
         save_counterexample(result, args.save)
     announce_report(args, result)

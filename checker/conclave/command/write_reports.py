@@ -18,7 +18,7 @@ from conclave.semantics.traces.variable_choice import ALL_VARIABLES, VariableCho
 
 if TYPE_CHECKING:
     from conclave.command.reports.output import SuiteRow
-    from conclave.command.reports.run_head import RunHead
+    from conclave.command.reports.run_head import Overview, RunHead
     from conclave.regression.suites.result import SuiteResult
     from conclave.semantics.requests.request import Request
 
@@ -90,19 +90,21 @@ def with_example(
     return replace(result, example=replace(example, trace=replace(example.trace, choice=choice)))
 
 
-def write_run(args: argparse.Namespace, result: Run) -> None:
+def write_run(args: argparse.Namespace, result: Run, overview: Overview | None = None) -> None:
     flush_verdicts()
     for output in output_formats():
         if output.of_run is not None and getattr(args, output.name, None):
-            text = output.with_head(result, _head(args, result)) if output.with_head else output.of_run(result)
-            _write(output, args, text)
+            if output.with_head:
+                _write(output, args, output.with_head(result, _head(args, result, overview)))
+            else:
+                _write(output, args, output.of_run(result))
 
 
-def _head(args: argparse.Namespace, result: Run) -> RunHead:
+def _head(args: argparse.Namespace, result: Run, overview: Overview | None) -> RunHead:
     from conclave.command.show_head import head_of
 
     is_verbose = getattr(args, "verbose", False) or getattr(args, "all", False)
-    return head_of(result, getattr(args, "property", None) or (), is_verbose)
+    return replace(head_of(result, getattr(args, "property", None) or (), is_verbose), overview=overview)
 
 
 def write_suites(args: argparse.Namespace, results: Sequence[SuiteResult], unchecked: str) -> None:

@@ -39,6 +39,24 @@ def self_of(model: Model, rule: Rule) -> Model:
     return own
 
 
+def declaring_class(model: Model, variable: str) -> type | None:
+    """Return the class that gives a variable its initial value, which in an upgrade is of the oldest version."""
+    merge = getattr(type(model), "__merge__", None)
+    classes = [version.model for version in merge.versions if version.declares(variable)] if merge else []
+    return next((base for base in [*classes, type(model)][0].__mro__ if variable in vars(base)), None)
+
+
+def differs_by_version(model: Model, name: str) -> bool:
+    """Return whether a helper has other code, or reads other constants, in some version. A hook asks the right one."""
+    merge = getattr(type(model), "__merge__", None)
+    if merge is None or name in merge.hooks:
+        return False
+    from conclave.loading.versions.sameness import meaning_of
+
+    views = (as_version(model, version.release) for version in merge.versions)
+    return len({tuple(meaning_of(view, name, merge.hooks)) for view in views}) > 1
+
+
 def own_method(view: Model, name: str) -> Any:
     """Return a method of a version's ``self``. For a hook, that is its own, and not the choice among all versions."""
     version = getattr(type(view), "__version__", None)

@@ -13,9 +13,7 @@ from conclave.deciding.asking.runner import Runner
 from conclave.explaining.advice import settings, terms, timing
 from conclave.explaining.advice.suggestion import Suggestion
 from conclave.explaining.advice.trials import AdviceTrial, run_trials
-from conclave.language.classes.bytecode import is_user_class
 from conclave.language.timeouts.timing import timing_of
-from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.statements import in_words
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
@@ -57,9 +55,8 @@ def _failures(result: Run) -> list[Verdict]:
 def _trials(request: Request, result: Run) -> Iterator[AdviceTrial]:
     """Yield the first suggestion of each kind, for all the verdicts that call for one."""
     sized = request.about(result.model)
-    is_editable = Traits.of(result.model).has_editable_rules and is_user_class(type(result.model))
     failures = _failures(result)
-    for suggest in (*(_FOR_OWN_RULES if is_editable else ()), *_FOR_ALL_SUBJECTS):
+    for suggest in (*(_FOR_OWN_RULES if timing.is_editable(result.model) else ()), *_FOR_ALL_SUBJECTS):
         made: list[tuple[Suggestion, Verdict]] = []
         allowance = Allowance(budgets.SUGGESTION_WORK)
         for verdict in failures:

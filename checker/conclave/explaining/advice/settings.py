@@ -11,18 +11,16 @@ from math import ceil, floor, log10
 from conclave.base.errors import ConclaveError
 from conclave.base.exact import Time, as_fraction, exact, exact_text, is_rounded
 from conclave.explaining.advice.suggestion import Suggestion
-from conclave.explaining.advice.timing import counterfactual_of, redecorated
+from conclave.explaining.advice.timing import counterfactual_of, is_editable, redecorated
 from conclave.explaining.shrinking.changes import Change
 from conclave.explaining.timing.lost_contests import Contest, lost_contest
 from conclave.explaining.timing.sums import LATE_MESSAGE, LATENCY, REST, Wait, has_suspend, total
-from conclave.language.classes.bytecode import is_user_class
 from conclave.language.classes.marks import mark_value
 from conclave.language.model import Model
 from conclave.language.timeouts.parameters import LONGEST_STALL, RESOLUTION, START_WITHIN, TIME_PARAMETERS, start_window
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timers import has_instants
 from conclave.language.units import SECONDS, time_unit_of
-from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.outage import TIME_LIMIT
 from conclave.semantics.results.verdict import Run, Verdict
 from conclave.semantics.traces.trace import Trace
@@ -69,7 +67,7 @@ def _in_whole_seconds(model: Model, time: Time, rounding: Callable[[Fraction], i
 
 def _longer_timeouts(model: Model, contest: Contest) -> Iterator[tuple[Change, str]]:
     """Yield the edits of an ``after=`` that is written as a number, the timeout that expires last first."""
-    if not Traits.of(model).has_editable_rules or not is_user_class(type(model)):
+    if not is_editable(model):
         return
     unit = _unit(model)
     deficit = -_margin(model, contest)

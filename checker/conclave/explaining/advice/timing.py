@@ -14,16 +14,24 @@ from conclave.explaining.timing.lost_contests import is_heartbeat
 from conclave.explaining.timing.timer_causes import TimedRun
 from conclave.explaining.why.counterfactual import Counterfactual
 from conclave.language.classes.bound_rules import Expiry
+from conclave.language.classes.bytecode import is_user_class
 from conclave.language.classes.marks import mark_value
+from conclave.language.faults.upgrades import Upgrades
 from conclave.language.formulas.formula import Formula
 from conclave.language.model import Model, Rule
 from conclave.language.properties import Property
 from conclave.language.rules import Fairness, Pace, RuleKind
 from conclave.language.timeouts.timing import timing_of
+from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.property_selection import select_properties
 from conclave.semantics.results.verdict import Run, Verdict
 from conclave.semantics.traces.trace import Trace
 from conclave.semantics.traces.trace_text import join_with_and
+
+
+def is_editable(model: Model) -> bool:
+    """Return whether a trial can edit a model's class. An upgrade takes its rules from the classes of its versions."""
+    return Traits.of(model).has_editable_rules and is_user_class(type(model)) and not isinstance(model, Upgrades)
 
 
 def redecorated(model: Model, changes: Mapping[str, Mapping[str, Any]]) -> Change:

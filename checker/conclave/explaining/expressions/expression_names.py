@@ -16,10 +16,12 @@ from typing import Any
 from conclave.base.annotations import own_members, signature_of
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.lazy_imports import global_value
+from conclave.explaining.node_versions import differs_by_version
 from conclave.language.classes.marks import REFINES, RULE_MARK, STEP_PROPERTY, TEMPORAL, mark_of
 from conclave.language.data.data_types import UnionType
 from conclave.language.data.types import EnumType, RecordType, Type
 from conclave.language.diagnostics.mistakes import did_you_mean
+from conclave.language.faults.upgrades import as_node, version_of
 from conclave.language.model import Model
 from conclave.language.timers import START
 from conclave.semantics.frontend.source import MUTATING_METHODS, source_of
@@ -58,6 +60,7 @@ def types_in(model: Model) -> Iterator[Type]:
 def outer_names(model: Model) -> dict[str, Any]:
     """Return what an expression may name besides the model's members: the globals of its files, and enum members."""
     names: dict[str, Any] = {name: getattr(builtins, name) for name in _BUILTINS} | {"START": START}
+    names |= {function.__name__: function for function in (as_node, version_of)}
     enums = dict.fromkeys(typ.element_type for typ in types_in(model) if isinstance(typ, EnumType))
     members = [member for enum in enums for member in enum.__members__.items()]
     spelled = [name for name, _ in members]
@@ -142,6 +145,9 @@ class Qualifier(ast.NodeTransformer):
             node.func = self._member(name)
             if method is not None and not _accepts(method, node.args, node.keywords):
                 raise UsageError(describe_parameters(name, method))
+            if (node.args or node.keywords) and differs_by_version(self._model, name):
+                remedy = f"ask the version of a node, as in as_node({SELF}, 0).{name}(...)"
+                raise UsageError(f"{name} differs between the versions: {remedy}")
 
         if effect := _own_effect(self._model, node, SELF) or self._effect_on_global(node):
             called = ast.unparse(node.func).removeprefix(f"{SELF}.")

@@ -67,6 +67,7 @@ from conclave.language.data.variant import copy_model
 from conclave.language.data.weighted import Weighted
 from conclave.language.faults.fault_bounds import budget_counter, budget_parameter
 from conclave.language.faults.party_cuts import cut_from_party, reconnect_party
+from conclave.language.faults.upgrades import Upgrades
 from conclave.language.model import Model, Rule, RuleAction
 from conclave.language.network import Order
 from conclave.language.rules import Pace, RuleKind
@@ -236,6 +237,8 @@ def translate_rules(model: Model, counts_messages: bool = False, detail: Detail 
     fixpoint: all are assumed constant, and the rules are translated again without those that some step may change. For
     ``counts_messages`` and ``detail``, see ``Vocabulary``.
     """
+    if isinstance(model, Upgrades):
+        raise ModelMistake("a rolling upgrade cannot be translated for every n", "check n=3 without --engine every-n")
     vocabulary = vocabulary_of(model, counts_messages)
     vocabulary.detail = detail
     vocabulary.min_nodes = _min_nodes(model)

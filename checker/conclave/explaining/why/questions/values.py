@@ -15,6 +15,7 @@ from conclave.base.work import RECORDED_STEP, spend
 from conclave.diagnosing.recording.cells import cell_name, cell_value, show_cell
 from conclave.diagnosing.recording.events import Cell, Restart, Write
 from conclave.explaining.answers import Section
+from conclave.explaining.node_versions import declaring_class
 from conclave.explaining.why.questions.listing import Listing
 from conclave.explaining.why.questions.reads import cells_behind
 from conclave.explaining.why.slicing.aims import Aim, change_of
@@ -148,7 +149,7 @@ class ValueAnswers:
             yield DecidingLine(step.rule.position, f"{step.rule.method} is built in", None, changed, number)
 
     def _declaration(self, cell: Cell) -> Iterator[DecidingLine]:
-        owner = next((cls for cls in type(self._model).__mro__ if cell.variable in vars(cls)), None)
+        owner = declaring_class(self._model, cell.variable)
         position = None if owner is None else member_position(owner, cell.variable)
         if position is not None and not is_checker_file(position.file) and not is_environment_file(position.file):
             yield DecidingLine(position, linecache.getline(position.file, position.line).strip())

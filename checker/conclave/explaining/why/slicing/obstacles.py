@@ -153,8 +153,7 @@ class Obstacles:
             aim = replace(aim, action=self._sending(kinds, aim.keys[1]))
         if line.rule.network is not None:
             for source, target in self._links_to(line, aim.keys):
-                if self._runs_version_of(line.rule, target):
-                    yield from self._of_handler(aim, line, source, target)
+                yield from self._of_handler(aim, line, source, target)
             return
         instances: dict[object, Step] = {}
         for step in islice(self._interpreter.steps(self._trace.initial, [line.rule]), _MAX_CANDIDATES):
@@ -163,12 +162,12 @@ class Obstacles:
         for step in islice(instances.values(), _MAX_INSTANCES):
             keys = tuple(argument.value for argument in instance_of(line.rule, step).arguments)
             is_own_timer = aim.kind is EffectKind.RESTART and (line.rule.method, keys) == (aim.name, aim.keys)
-            if not is_own_timer and self._runs_version_of(line.rule, owner_of(line.rule, step)):
+            if not is_own_timer:
                 yield from self._of_step(aim, line, step)
 
-    def _runs_version_of(self, rule: Rule, process: Plain) -> bool:
-        """Return whether a process runs the version of a rule at some point of the period."""
-        return not all(is_of_other_version(self._model, self._trace.states[at], rule, process) for at in self._period)
+    def _ends_in_other_version(self, rule: Rule, process: Plain) -> bool:
+        """Of such a rule, only the steps count that the process has taken in the period."""
+        return is_of_other_version(self._model, self._last_state, rule, process)
 
     def _sending(self, kinds: Iterable[str], target: Plain) -> str:
         return " ".join(filter(None, ["send", " or ".join(sorted(kinds)), "to", self._events.name(target)]))
@@ -234,6 +233,8 @@ class Obstacles:
         past = self._trace[: self._period[-1]]
         taken = [one for one in past if one.state and instance_of(one.rule, one.step) == instance]
         repeated = [one for one in taken if one.number > self._period.start]
+        if not repeated and self._ends_in_other_version(line.rule, owner_of(line.rule, step)):
+            return
         if not repeated:
             yield from self._of_absent_step(aim, line, step)
         if not self._stays_down(actor_of(line.rule, step)):
@@ -276,7 +277,7 @@ class Obstacles:
             if branch is not None and (omission := _omission(aim, line, recordings[last])):
                 text = f"if {step} runs {_describe_point(last)}, it {omission}"
                 yield replace(self._stopped(text, branch, last.at), node=actor, step=last.at)
-        elif not guards and own[-1] is points[-1]:
+        elif not guards:
             is_paused = self._events.is_paused(self._last_state, actor)
             how = "suspended" if self._events.is_suspended(self._last_state, actor) else "paused"
             reason = f"{self._events.name(actor)} is {how}" if is_paused else "cannot be taken"
@@ -362,12 +363,16 @@ class Obstacles:
 
     def _of_handler(self, aim: Aim, line: PossibleEffect, source: Plain, target: Plain) -> Iterator[Obstacle]:
         arrows = [arrow for arrow in self._arrows() if self._can_lead_to(line, arrow, source, target)]
+        is_replaced = self._ends_in_other_version(line.rule, target)
+        if is_replaced:
+            received = (arrow for arrow in arrows if arrow.outcome is MessageOutcome.RECEIVED)
+            arrows = [arrow for arrow in received if (arrow.end or 0) > self._period.start]
         latest = {(arrow.message, arrow.outcome): arrow for arrow in arrows}
         for arrow in sorted(latest.values(), key=lambda arrow: -arrow.sent)[:_MAX_EVENTS]:
             yield from self._of_message(aim, line, arrow)
 
         last_receipt = max((arrow.end or 0 for arrow in arrows if arrow.outcome is MessageOutcome.RECEIVED), default=0)
-        if last_receipt > self._period.start:
+        if is_replaced or last_receipt > self._period.start:
             return
         branch = line.stopped_by(self._history.recording(last_receipt)) if last_receipt else None
         if branch is not None and is_decided_by_parameters(branch):  # No further message would get there.

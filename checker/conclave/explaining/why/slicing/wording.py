@@ -21,6 +21,7 @@ from conclave.diagnosing.recording.events import (
     count_followed,
     inputs_of,
 )
+from conclave.explaining.node_versions import release_of
 from conclave.explaining.why.blame import FaultEvents
 from conclave.explaining.why.slicing.history import History, TimerStart, Writer
 from conclave.language.classes.bound_rules import Expiry
@@ -169,6 +170,9 @@ class Wording:
         step = self.trace[number - 1]
         party = self.events.crashed_or_restarted(step)
         if party is not None and step.received is None and step.rule.expiry is None:
+            release = release_of(self.model, step.state or step.before, party)
+            if release != release_of(self.model, step.before, party):
+                return f"when {self.events.name(party)} gets the {release} version"
             verb = "crashes" if self.events.is_down(step.state, party) else "restarts"
             return f"when {self.events.name(party)} {'starts' if step.rule.is_start else verb}"
         if step.received is not None and not step.is_fault_of_environment:
