@@ -301,7 +301,12 @@ class TemporalProperty:
                 result = function(model)
             if isinstance(result, LeftOut):
                 return result
-            return check_depth(as_formula(result))
+            formula = check_depth(as_formula(result))
+            if hasattr(model, "__views__") and not function.__module__.startswith("conclave.specs."):
+                from conclave.language.faults.upgrade_steps import in_all_versions
+
+                return in_all_versions(model, formula)
+            return formula
         except ModelMistake:
             raise
         except ConclaveError as error:

@@ -7,6 +7,7 @@ from collections.abc import Callable, Sequence
 from typing import Any
 
 from conclave.language.faults.version_views import as_version, is_dropped, seen_arguments
+from conclave.language.formulas.formula import OR, Formula, StepAtom
 from conclave.language.rules import when
 
 Method = Callable[..., Any]
@@ -32,23 +33,23 @@ def step_of(release: str, name: str, method: Method, subject: int) -> Method:
     """Return the rule ``name`` for the processes that run a version. ``subject`` is the place of that argument."""
 
     def step(self: Any, *arguments: Any) -> Any:
-        when(runs(self, arguments[subject], release))
         view = as_version(self, release)
-        return method(view, *seen_arguments(view, name, arguments))
+        seen = seen_arguments(view, name, arguments)
+        when(runs(self, arguments[subject], release))
+        return method(view, *seen)
 
     return step
 
 
-def fault_of(steps: Sequence[tuple[str, Method]], subject: int) -> Method:
-    """Return one rule for a fault of several versions, which share its budget."""
+def rule_of(steps: Sequence[tuple[str, Method]], subject: int) -> Method:
+    """Return one rule for the steps of several versions, such as a fault with one budget."""
+    (release, step), *later = steps
+    otherwise = rule_of(later, subject) if len(later) > 1 else later[0][1]
 
-    def fault(self: Any, *arguments: Any) -> Any:
-        for release, step in steps:
-            if runs(self, arguments[subject], release):
-                return step(self, *arguments)
-        return when(False)
+    def rule(self: Any, *arguments: Any) -> Any:
+        return step(self, *arguments) if runs(self, arguments[subject], release) else otherwise(self, *arguments)
 
-    return fault
+    return rule
 
 
 def hook_of(methods: Sequence[tuple[str, Method]]) -> Method:
@@ -64,8 +65,8 @@ def hook_of(methods: Sequence[tuple[str, Method]]) -> Method:
     return hook
 
 
-def no_effect(self: Any, party: int) -> None:
-    """The hook of a party in a version that does not define it."""
+def no_effect(self: Any, process: int) -> None:
+    """The hook of a version that does not define it."""
 
 
 def drop_of(release: str, network: str) -> Method:
@@ -75,3 +76,15 @@ def drop_of(release: str, network: str) -> Method:
         when(is_dropped(self, network, release, i, sender, message))
 
     return drop
+
+
+def in_all_versions(mix: Any, formula: Formula) -> Formula:
+    """Return an author's formula in which the name of a rule stands for that rule in each version that has it."""
+    if not isinstance(formula, StepAtom):
+        return formula.rebuild(*(in_all_versions(mix, part) for part in formula.parts))
+    names = formula.name.split(OR)
+    for name, parenthesis, arguments in [name.partition("(") for name in names]:
+        for rule in mix.rules:
+            if rule.release and rule.function.__name__ + rule.name.removeprefix(rule.method) == name.strip():
+                names.append(rule.name + parenthesis + arguments)
+    return StepAtom(OR.join(dict.fromkeys(names)))

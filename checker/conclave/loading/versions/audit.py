@@ -8,18 +8,20 @@ variables, fields and members. It skips what a version alone cannot have, such a
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 from functools import partial
-from typing import Any
+from typing import Any, NoReturn
 
 from conclave.base.errors import Disabled, InternalError
 from conclave.language.classes.binding import bind, resolved
 from conclave.language.classes.bound_rules import Rule
 from conclave.language.classes.model_state import State, in_state, sent_messages
 from conclave.language.data.data_types import UnionType
+from conclave.language.data.initial_values import InitialKind, InitialValues
 from conclave.language.data.sizes import size_overrides
 from conclave.language.data.types import BagType, EnumType, FifoType, MapType, OptionalType, RecordType, SetType, Type
 from conclave.language.data.values import to_view
 from conclave.language.data.variant import variant_of
 from conclave.language.faults.version_views import as_version
+from conclave.language.model import Model
 from conclave.language.steps import LimitRecorder, Step
 from conclave.loading.versions.version import Version
 
@@ -34,6 +36,13 @@ class _Unknown(BaseException):
     """The version alone has no such value, or cannot answer for a node of another. No model's code may catch it."""
 
 
+class _OfMix:
+    """A member of which the answer depends on the rollout."""
+
+    def __get__(self, model: Any, owner: type) -> NoReturn:
+        raise _Unknown
+
+
 def versions_alone(mix: Any) -> list[Any]:
     """Return an instance of each version's class, with its parameters in the mix, and with its numbers of parties."""
     if _ALONE not in vars(mix):
@@ -43,15 +52,22 @@ def versions_alone(mix: Any) -> list[Any]:
 
 
 def _bound_alone(mix: Any, version: Version) -> Any:
-    cls: Any = version.model
+    """A fault that has no effect on this version, or that its ``check_parameters`` refuses, may still be asked for."""
+
+    def any_value(model: Any, name: str) -> InitialValues:
+        return InitialValues(InitialKind.LISTED, model.variables[name], (model.variables[name].first,))
+
+    body = {"__module__": version.model.__module__, "__declared_values__": any_value}
+    cls: Any = type(version.model.__name__, (version.model,), body | {"check_parameters": Model.check_parameters})
     if [*cls.declared_parties] != [*mix.declared_parties]:
-        cls = type(cls.__name__, (cls,), {"__module__": cls.__module__})
         cls.declared_parties = mix.declared_parties
         cls.__declarer__ = lambda model, name: model if version.declares(name) else mix.__declarer__(name)
+    cls.__has_own_cuts__ = mix.__has_own_cuts__
     parameters = as_version(mix, version.release).parameters
     variant = replace(variant_of(mix), removed_rules=frozenset(), barred=frozenset())
     model = object.__new__(cls)
     bind(model, {name: parameters[name] for name in cls.declared_parameters}, size_overrides(mix), variant)
+    cls.__views__ = cls.never_returns = cls.restart = _OfMix()
     return model
 
 
@@ -102,9 +118,9 @@ class VersionAudit:
         k = [*mix.__views__].index(release)
         version, alone = mix.__merge__.versions[k], versions_alone(mix)[k]
         try:
-            if is_hook:
+            if is_hook and hasattr(version.model, name):
                 given = own = arguments
-            elif name in version.rules:
+            elif not is_hook and name in version.rules:
                 given = [to_view(one.type, one.value) for one in arguments]
                 own = self._own_arguments(alone, version, name, arguments)
             else:

@@ -43,6 +43,7 @@ class Dropping:
         self._links = model.networks[network]
         self._compiler = Compiler(model)
         self._compiler.constants.clear()
+        self._compiler.cells.number_checks = None  # they would take an instant in the unknown message for a duration
         self._terms = terms = self._compiler.terms
 
         # The unknown message has cells of its own, behind those of the state.

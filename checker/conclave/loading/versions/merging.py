@@ -21,8 +21,8 @@ from conclave.language.data.expressions import Expression
 from conclave.language.data.sizes import size_overrides
 from conclave.language.data.variant import AS_WRITTEN, variant_of
 from conclave.language.election import Election
-from conclave.language.faults.fault_bounds import budget_parameter, is_self_limiting
-from conclave.language.faults.upgrade_steps import drop_of, fault_of, hook_of, no_effect, of_version, step_of
+from conclave.language.faults.fault_bounds import is_self_limiting
+from conclave.language.faults.upgrade_steps import drop_of, hook_of, no_effect, of_version, rule_of, step_of
 from conclave.language.faults.upgrades import Upgrades, all_follow
 from conclave.language.model import Model
 from conclave.language.network import Network
@@ -43,6 +43,8 @@ _HOOKS = (
     *("forget_party", "wake_party"),
 )
 """Each is asked of one node or party, whose version answers."""
+_HOOKS_OF_CLIENTS = ("on_event", "on_lost", "on_back", "on_expired")
+"""Those of ``Coordination``. In a model without it, the names are free."""
 _OF_NEWEST = (
     *("can_elect", "can_hear", "announces", "takes_turns", "has_ended"),
     *("check_parameters", "check_environment"),
@@ -72,19 +74,23 @@ class Merge:
     def parameter(self, version: Version, name: str) -> str:
         """Return what the upgrade calls a parameter or a rule of a version."""
         later = self.versions[self.versions.index(version) + 1 :]
-        budgets = (budget_parameter(fault, version.model.declared_parameters) for fault in self.shared_faults)
-        is_taken = any(name in other.members for other in later) and not version.is_of_environment(name)
-        return f"{name}_in_{version.release}" if is_taken and name not in budgets else name
+        is_shared = version.is_of_environment(name) or name in (*version.budgets, *version.budgets.values())
+        is_taken = any(name in other.members for other in later)
+        return f"{name}_in_{version.release}" if is_taken and not is_shared else name
 
     @cached_property
     def hooks(self) -> list[str]:
-        return [name for name in _HOOKS if any(name in version.members for version in self.versions)]
+        def is_hook(name: str) -> bool:
+            return all(one.is_of_environment(name) or not hasattr(one.model, name) for one in self.versions)
+
+        names = (*_HOOKS, *filter(is_hook, _HOOKS_OF_CLIENTS))
+        return [name for name in names if any(name in version.members for version in self.versions)]
 
     @cached_property
-    def shared_faults(self) -> dict[str, list[Version]]:
-        """The faults of a process that several versions have, with these. Each stays one rule, with one budget."""
+    def shared_rules(self) -> dict[str, list[Version]]:
+        """The rules of a process that stay one, with the versions that have them; see ``Version.may_share``."""
         names = (name for one in self.versions for name in one.rules if one.subject(name) is not None)
-        having = {name: [one for one in self.versions if one.is_fault(name)] for name in names}
+        having = {name: [one for one in self.versions if one.may_share(name)] for name in names}
         return {name: versions for name, versions in having.items() if len(versions) > 1}
 
     def shared_code(self, earlier: Version, later: Version) -> Iterator[tuple[str, str, str]]:
@@ -93,7 +99,7 @@ class Merge:
             if name in earlier.rules and name in later.rules and earlier.subject(name) is None:
                 remedy = "give it a parameter for the node that takes the step, or make it the same in both"
                 yield name, f"the rule {name} or what it reads differs, but belongs to no node", remedy
-            is_free = name in (*_HOOKS, *_OF_NEWEST) or name.startswith("__")
+            is_free = name in (*self.hooks, *_OF_NEWEST) or name.startswith("__")
             is_called = name in _OPTIONAL_HOOKS or earlier.is_of_environment(name) or later.is_of_environment(name)
             if isinstance(member, FunctionType | property | None) and is_called and not is_free:
                 problem = f"{name} is a part of the environment, and differs in its code or in what it reads"
@@ -114,6 +120,7 @@ class Merge:
         body |= {
             "__doc__": f"A rolling upgrade to {newest.__name__}.",
             "__merge__": self,
+            "__store_fault__": max(version.model.__store_fault__ for version in versions),
             "__alone__": versions_alone,
             "__version_audit__": VersionAudit,
             "check_parameters": self._check_parameters(),
@@ -134,9 +141,10 @@ class Merge:
         return mix
 
     def _hook(self, name: str) -> Callable[..., Any]:
-        methods = ((version.release, getattr(version.model, name)) for version in self.versions)
-        hook = hook_of([(release, no_effect if one is vars(Model).get(name) else one) for release, one in methods])
-        return _named(hook, name, getattr(self.versions[-1].model, name))
+        methods = [(version.release, getattr(version.model, name, None)) for version in self.versions]
+        absent = None, vars(Model).get(name)
+        hook = hook_of([(release, no_effect if one in absent else one) for release, one in methods])
+        return _named(hook, name, methods[-1][1])
 
     def _declarations(self) -> Iterator[tuple[str, Any]]:
         """Yield the variables, parties and settings of the environment that only earlier versions have."""
@@ -156,12 +164,12 @@ class Merge:
                 yield parameter.name, parameter
 
     def _conditions(self) -> Iterator[tuple[str, Any]]:
-        """Yield the ``@initial`` conditions, except those of later versions on what begins as in the oldest."""
-        first = self.versions[0].model.declared_variables.keys()
-        for version in self.versions:
+        """Yield the ``@initial`` conditions, except those of later versions on what begins as in an earlier one."""
+        for k, version in enumerate(self.versions):
+            earlier = {name for one in self.versions[:k] for name in one.model.declared_variables}
             for name in version.model.initial_names:
                 condition = None
-                if version is self.versions[0] or first.isdisjoint(reachable_names(version.model, [name])):
+                if earlier.isdisjoint(reachable_names(version.model, [name])):
                     function = version.function(name)
                     condition = _named(of_version(version.release, function), name, function)
                     setattr(condition, INITIAL, mark_value(version.model, name))
@@ -172,7 +180,7 @@ class Merge:
         for version in self.versions:
             later = self.versions[self.versions.index(version) + 1 :]
             for name in version.rules:
-                having = self.shared_faults.get(name, ())
+                having = self.shared_rules.get(name, ())
                 is_shared = version in having or version.subject(name) is None
                 if not (is_shared and any(name in other.rules for other in later)):
                     known_as = name if version in having else self.parameter(version, name)
@@ -192,7 +200,7 @@ class Merge:
             step = of_version(version.release, version.function(name))
         else:
             steps = [(one.release, step_of(one.release, name, one.function(name), subject)) for one in having]
-            step = steps[0][1] if len(steps) == 1 else fault_of(steps, subject)
+            step = steps[0][1] if len(steps) == 1 else rule_of(steps, subject)
         mark = mark_value(version.model, name)
         setattr(step, RULE_MARK, replace(mark, after=self._duration(version, mark.after)))
         setattr(step, STANDS_FOR, (version.model, name))
@@ -246,9 +254,10 @@ def _code_of(version: Version) -> Iterator[type]:
             name: member
             for name, member in vars(base).items()
             if not isinstance(member, Domain | Expression | Parties | None)
-            and (name == "__assumes__" or not name.startswith("__"))
+            and not name.startswith("__")
             and (callable(member) or not version.is_of_environment(name))
         }
+        members |= {name: vars(base)[name] for name in ("__assumes__", "Node") if name in vars(base)}
         aliases = {f"{name} of {version.release}": one for name, one in members.items() if callable(one)}
         yield type(base.__name__, (), members | aliases | {"__module__": base.__module__, DECLARES_NOTHING: True})
 
@@ -284,6 +293,9 @@ def _require_same_kinds(earlier: Version, later: Version) -> None:
     for name, word in ((TIME_UNIT, TIME_UNIT), (DEFAULT_FAIRNESS, "fair=")):
         if getattr(earlier.model, name, None) != getattr(later.model, name, None):
             raise conflict(f"their {word} differs", "give both the same", name, earlier, later)
+    if len({earlier.model.__store_fault__, later.model.__store_fault__} - {""}) > 1:
+        problem = "each has a fault of its own that cuts a node off from its store"
+        raise conflict(problem, "make one of the stores a Party", later.model.__store_fault__, earlier, later)
     for name in ("leader_of", "term_of"):
         if (name in earlier.members) != (name in later.members):
             raise conflict(f"only one of them defines {name}", "define it in both", name, earlier, later)
@@ -292,16 +304,23 @@ def _require_same_kinds(earlier: Version, later: Version) -> None:
         if hasattr(later.model, name) and not (later.declares(name) and kinds[0] == kinds[1]):
             problem = f"{name} is a variable or a party in one, and something else in the other"
             raise conflict(problem, "rename one of them", name, earlier, later)
+    for name, budget in earlier.budgets.items():
+        if later.members.get(name) is not None and not later.is_fault(name):
+            raise conflict(f"{name} is a fault with a budget in only one", "rename one of them", name, earlier, later)
+        if later.members.get(budget) is not None and budget not in later.model.declared_parameters:
+            raise conflict(f"{budget} is a parameter in only one", "rename one of them", budget, earlier, later)
     for name in (name for name in earlier.rules if name in later.rules):
         if (earlier.subject(name) is None) != (later.subject(name) is None):
             raise conflict(f"{name} is a node's step in only one", "rename one of them", name, earlier, later)
-        if earlier.is_fault(name) and later.is_fault(name) and _fault_form(earlier, name) != _fault_form(later, name):
-            problem = f"the fault {name} has other parameters, or another kind of budget"
+        is_shared = earlier.may_share(name) and later.may_share(name)
+        if is_shared and _shared_form(earlier, name) != _shared_form(later, name):
+            problem = f"{name} has other parameters, another fairness, or another kind of budget"
             raise conflict(problem, "give both the same, or one of them another name", name, earlier, later)
 
 
-def _fault_form(version: Version, name: str) -> tuple[object, ...]:
+def _shared_form(version: Version, name: str) -> tuple[object, ...]:
     rule = version.rules[name]
-    budget = budget_parameter(name, version.model.declared_parameters)
+    budget = version.budgets.get(name)
     is_counted = budget is not None and not is_self_limiting(version.model, name, budget)
-    return [(one.name, one.is_random) for one in rule.parameters], rule.actor, rule.subject, budget, is_counted
+    kind = rule.kind, rule.fairness, rule.timing, rule.may_hang, rule.actor, rule.subject
+    return [(one.name, one.is_random) for one in rule.parameters], kind, budget, is_counted

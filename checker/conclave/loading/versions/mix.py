@@ -9,16 +9,18 @@ from typing import TYPE_CHECKING, Any, ClassVar
 from conclave.base.errors import ModelMistake
 from conclave.language.classes.binding import resolved
 from conclave.language.classes.bound_rules import Rule, RuleParameter, bound_rules
-from conclave.language.classes.referenced_names import reachable_names
+from conclave.language.classes.referenced_names import reachable
 from conclave.language.data.expressions import evaluate
 from conclave.language.data.initial_values import MAX_LISTED_VALUES, InitialKind, InitialValues, declared_values
 from conclave.language.data.translation import Translation
 from conclave.language.data.types import IntType, Type
 from conclave.language.data.values import to_plain, to_view
 from conclave.language.data.variant import AS_WRITTEN, VARIANT, copy_model, variant_of
+from conclave.language.faults.store_faults import PARTY_CUTS, SERVICE_CUTS
 from conclave.language.faults.upgrades import Upgrades
 from conclave.language.faults.version_views import as_version
 from conclave.language.rules import when
+from conclave.language.timers import timers_of
 from conclave.language.truncation import declared_units
 from conclave.loading.versions.sameness import meaning_of
 from conclave.loading.versions.seen_types import Mismatch, SeenTypes
@@ -54,7 +56,7 @@ class Mix(Upgrades):
         merge = self.__merge__
         views = {version: as_version(self, version.release) for version in merge.versions}
         own = {version: version.bound_rules(view) for version, view in views.items()}
-        faults = {name: _shared_fault(name, having, own) for name, having in merge.shared_faults.items()}
+        faults = {name: _shared_rule(name, having, own) for name, having in merge.shared_rules.items()}
         vars(self)[TRANSLATIONS] = {one.release: _translations(self, one, own[one], faults) for one in merge.versions}
 
         rules = {}
@@ -72,13 +74,18 @@ class Mix(Upgrades):
         absent = {name for name, (release, network) in merge.drops.items() if not self.__dropped__(release, network)}
         of_versions = {version: as_version(self, version.release).__absent_rules__() for version in merge.versions}
         for name, (version, method) in merge.steps.items():
-            if all(method in of_versions[one] for one in merge.shared_faults.get(name, [version])):
+            if all(method in of_versions[one] for one in merge.shared_rules.get(name, [version])):
                 absent.add(name)
         return absent | {name for name in of_versions[merge.versions[-1]] if name not in merge.steps}
 
     def __check_versions__(self) -> None:
         """Raise ``ModelMistake`` if the versions differ in what they must share, with these parameters."""
         merge = self.__merge__
+        for version in merge.versions:
+            is_asked = any(self.parameters.get(name) for name in (PARTY_CUTS, SERVICE_CUTS))
+            if is_asked and version.model.__has_own_cuts__ and not self.__has_own_cuts__:
+                problem = f"{PARTY_CUTS} cuts off a service in the {version.release} version, and a Party in another"
+                raise ModelMistake(problem, f"give {PARTY_CUTS}=0, or make the service a Party", version.position())
         for earlier, later in combinations(merge.versions, 2):
             views = [as_version(self, version.release) for version in (earlier, later)]
             for name, problem, remedy in merge.shared_code(earlier, later):
@@ -88,6 +95,9 @@ class Mix(Upgrades):
             if _units_of(views[0]) != _units_of(views[0], self):
                 problem = "the unit of a Truncation depends on a parameter in which they differ"
                 raise conflict(problem, "write the unit as a number", None, earlier, later)
+            for name, _ in sorted(_clocks_of(earlier, later, self) ^ _clocks_of(later, earlier, self), key=str):
+                problem = f"the timers of {name} run on the clocks of the nodes in only one"
+                raise conflict(problem, "declare it with Node in both", name, earlier, later)
 
     def __dropped__(self, release: str, network: str) -> Dropped:
         """Return what a version drops on a network, for the links on which it drops anything."""
@@ -109,7 +119,8 @@ class Mix(Upgrades):
 def _may_drop(mix: Any, network: str) -> bool:
     """Most versions have a handler without a guard for each process, which spares them the analysis."""
     handlers = [rule for rule in mix.rules if rule.network == network and rule.handler is not None]
-    if any(when.__name__ in reachable_names(type(mix), [rule.handler]) for rule in handlers):
+    names, functions = reachable(type(mix), [rule.handler for rule in handlers])
+    if when in functions or when.__name__ in names:  # the second is for ``conclave.when``
         return True
     served = {(rule.release, i) for rule in handlers for i in rule.receivers or mix.networks[network].node}
     return len(served) < len(mix.__views__) * len({i for _, i in served})
@@ -118,6 +129,13 @@ def _may_drop(mix: Any, network: str) -> bool:
 def _units_of(view: Any, model: Any = None) -> list[Any]:
     """Return the units of a version's truncations, with the parameters of ``model`` or else with its own."""
     return [evaluate(unit, (model or view).parameters, model or view) for unit in declared_units(type(view))]
+
+
+def _clocks_of(version: Version, other: Version, mix: Any) -> set[tuple[str, Any]]:
+    """Return the clocks on which a version runs the timers that it shares with another."""
+    shared = {name: one for name, one in version.members.items() if version.declares(name) and other.declares(name)}
+    declared = {name: one for name, one in shared.items() if name in mix.variables}
+    return {(timer.variable, timer.clock) for timer in timers_of(version.model, declared, mix.variables)}
 
 
 def _shared_meaning(view: Any, name: str, merge: Merge) -> list[str]:
@@ -140,8 +158,8 @@ def _is_for_other_parties(rule: Rule, view: Any) -> bool:
     return bool(are_parties) and {*view.__own_parties__}.isdisjoint(processes)
 
 
-def _shared_fault(name: str, having: Sequence[Version], own: dict[Version, dict[str, Rule]]) -> Rule:
-    """Return a fault with the values that any version allows. Each strikes a node only with those of its version."""
+def _shared_rule(name: str, having: Sequence[Version], own: dict[Version, dict[str, Rule]]) -> Rule:
+    """Return a rule with the values that any version allows. Each strikes a node only with those of its version."""
     newest = own[having[-1]][name]
     parameters = [*newest.parameters]
     for version in having[:-1]:

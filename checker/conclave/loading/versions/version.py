@@ -11,12 +11,13 @@ from conclave.base.errors import ModelMistake, Position
 from conclave.language.classes.binding import resolved
 from conclave.language.classes.bound_rules import Rule, bound_rules
 from conclave.language.classes.bytecode import is_environment_class
-from conclave.language.classes.marks import describe_mark
+from conclave.language.classes.marks import describe_mark, mark_value
 from conclave.language.classes.overriding import member_position
 from conclave.language.data.domains import Domain
 from conclave.language.data.types import IntType
 from conclave.language.diagnostics.source_positions import class_position
 from conclave.language.election import Election
+from conclave.language.faults.fault_bounds import budget_parameter
 from conclave.language.params import Parameter
 from conclave.language.party import Parties
 from conclave.language.rules import RuleKind
@@ -75,6 +76,19 @@ class Version:
 
     def is_fault(self, name: str) -> bool:
         return name in self.rules and self.rules[name].kind is RuleKind.FAULT
+
+    def may_share(self, name: str) -> bool:
+        """Return whether a rule is one in all versions: a fault has one budget, and the environment names its steps."""
+        if name not in self.rules:
+            return False
+        overrides = any(describe_mark(vars(base).get(name)) for base in self.model.__mro__ if base not in self.classes)
+        return self.is_fault(name) or (overrides and not mark_value(self.model, name).is_timeout)
+
+    @cached_property
+    def budgets(self) -> dict[str, str]:
+        """For each of its faults that a parameter limits, the name of that."""
+        declared = self.model.declared_parameters
+        return {name: one for name in filter(self.is_fault, self.rules) if (one := budget_parameter(name, declared))}
 
     def subject(self, name: str) -> int | None:
         """Return which argument of a rule is the node or the party whose step it is."""
