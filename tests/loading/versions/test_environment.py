@@ -172,3 +172,44 @@ def test_a_handler_with_a_guard_may_compare_an_instant_that_it_has_received():
 
 def test_a_fault_of_two_versions_may_read_a_counter_that_it_has_stored():
     assert compile_model(find_model("raft-members -> raft-members")(), []).instances
+
+
+EXPIRES = """
+    lease = Var(Lease)
+
+    @rule(i=Election.Node)
+    def take(self, i):
+        when(not self.lease.is_held)
+        self.lease = Lease(True)
+        self.leads[i] = True
+
+    @rule
+    def expire(self):
+        when({})
+        log.info("expired")
+        self.lease = {}
+"""
+LOGS = "import logging\nlog = logging.getLogger(str(NEW))\n"
+LEASES = "@dataclass(frozen=True)\nclass Lease:\n", "class Lease(NamedTuple):\n"
+
+
+@pytest.mark.parametrize("head", LEASES)
+def test_a_rule_without_a_node_may_make_a_record_that_grows(upgrade, head):
+    top = f"{LOGS}{head}    is_held: bool = False\n    if NEW:\n        is_fenced: bool = False\n"
+    top += "        def is_safe(self):\n            return self.is_fenced"
+    assert sign(upgrade(*versions(EXPIRES.format("not any(self.leads.values())", "Lease()"), top))) == "✓"
+
+
+@pytest.mark.parametrize(
+    ("members", "guard", "record"),
+    [
+        ("False\n    def is_over(self):\n        return not NEW", "self.lease.is_over()", "self.free"),
+        ("False\n    @property\n    def is_over(self):\n        return not NEW", "self.lease.is_over", "self.free"),
+        ("False\n    IS_OVER = not NEW", "self.lease.IS_OVER", "self.free"),
+        ("NEW", "True", "Lease()"),
+    ],
+)
+def test_a_rule_without_a_node_may_not_read_what_differs_in_a_record(upgrade, members, guard, record):
+    body = "    free = Var(Lease)" + EXPIRES.format(guard, record)
+    with pytest.raises(ModelMistake, match="belongs to no node"):
+        check(upgrade(*versions(body, f"{LOGS}{LEASES[0]}    is_held: bool = {members}")))

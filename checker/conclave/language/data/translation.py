@@ -5,6 +5,7 @@ member that it lacks, and a record hides the fields that it lacks. So a value is
 directions, and a compiled one only changes its type.
 """
 
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from enum import Enum
 from functools import cached_property
@@ -42,6 +43,12 @@ def parts_of(typ: Type) -> list[Type]:
         return [*typ.types]
     parts = (getattr(typ, name, None) for name in ("domain", "element_type"))
     return [part for part in parts if isinstance(part, Type)]
+
+
+def nested_types(types: Iterable[Type]) -> Iterator[Type]:
+    for typ in types:
+        yield typ
+        yield from nested_types(typ.variants if isinstance(typ, UnionType) else parts_of(typ))
 
 
 def _paired_members(shared: Type, seen: Type) -> list[tuple[Enum, Enum]]:

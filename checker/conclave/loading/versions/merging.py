@@ -274,18 +274,12 @@ def _require_plain_election(version: Version) -> None:
         raise ModelMistake(f"{model.__name__} is no election", remedy, version.position())
     if issubclass(model, Upgrades):
         raise UsageError("a version is an upgrade itself: name all versions in a row")
-    for name in vars(Upgrades).keys() & version.members.keys():
-        if name == "restart" or not (name.startswith("__") or version.is_of_environment(name)):
-            _reject_member(version, name)
-    if "crash" in version.members:
-        _reject_member(version, "crash")
-
-
-def _reject_member(version: Version, name: str) -> None:
-    if name in ("crash", "restart"):
-        problem = f"{version.model.__name__} has its own {name}, but an upgrade must stop and start each node"
-        raise ModelMistake(problem, "keep its effects in forget and wake, and leave it out", version.position(name))
-    raise ModelMistake(f"an upgrade needs the name {name} for itself", "choose another", version.position(name))
+    for name in filter(version.members.__contains__, ("crash", *vars(Upgrades))):
+        if name in ("crash", "restart"):
+            problem = f"{model.__name__} has its own {name}, but an upgrade must stop and start each node"
+            raise ModelMistake(problem, "keep its effects in forget and wake, and leave it out", version.position(name))
+        if not (name.startswith("__") or version.is_of_environment(name)):
+            raise ModelMistake(f"an upgrade needs the name {name} for itself", "choose another", version.position(name))
 
 
 def _require_same_kinds(earlier: Version, later: Version) -> None:

@@ -133,8 +133,7 @@ def _units_of(view: Any, model: Any = None) -> list[Any]:
 
 def _clocks_of(version: Version, other: Version, mix: Any) -> set[tuple[str, Any]]:
     """Return the clocks on which a version runs the timers that it shares with another."""
-    shared = {name: one for name, one in version.members.items() if version.declares(name) and other.declares(name)}
-    declared = {name: one for name, one in shared.items() if name in mix.variables}
+    declared = {name: one for name, one in version.model.declared_variables.items() if other.declares(name)}
     return {(timer.variable, timer.clock) for timer in timers_of(version.model, declared, mix.variables)}
 
 

@@ -2,34 +2,40 @@
 
 import ast
 import inspect
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import is_dataclass
 from enum import Enum
+from logging import Logger
 from types import FunctionType, ModuleType
 from typing import Any
 
 from conclave.language.classes.binding import resolved
-from conclave.language.classes.bytecode import function_of, is_environment_class
+from conclave.language.classes.bytecode import function_of
 from conclave.language.classes.marks import mark_of
 from conclave.language.classes.referenced_names import is_users, names_in
-from conclave.language.data.data_types import field_names
+from conclave.language.data.data_types import field_defaults, field_names, is_record_class
 from conclave.language.data.domains import Domain
 from conclave.language.data.expressions import Expression
+from conclave.language.data.translation import nested_types
+from conclave.language.data.types import Type
 from conclave.language.diagnostics.source_positions import is_conclave_file
+from conclave.loading.versions.views import TRANSLATIONS
 
 
 def meaning_of(view: Any, name: str, hooks: Collection[str]) -> list[str]:
     """Describe a member of a version with all that it may read, except for variables and ``hooks``."""
-    classes = [base for base in view.__version__.classes[::-1] if not is_environment_class(base)]
+    classes = view.__version__.classes[::-1]
     values: list[Any] = []
     names = {*hooks}
+    types: list[Type] = []
 
     def add_member(member: str) -> None:
         names.add(member)
         definitions = [vars(base)[member] for base in classes if member in vars(base)]
-        for definition in definitions if member not in view.variables else ():
+        for definition in definitions:
             if isinstance(definition, Domain):
-                values.append(str(resolved(view, definition)))
+                types.append(resolved(view, definition, member))
+                values.extend([str(types[-1])] * (member not in view.variables))
             else:
                 values.append(getattr(view, member) if isinstance(definition, Expression) else definition)
             function = function_of(definition)
@@ -40,21 +46,44 @@ def meaning_of(view: Any, name: str, hooks: Collection[str]) -> list[str]:
     if (mark := mark_of(type(view), name)) is not None:
         ends = mark.value.after if isinstance(mark.value.after, tuple | list) else [mark.value.after]
         values += (end.compute(view.parameters) if isinstance(end, Expression) else end for end in ends)
+        types += (resolved(view, domain) for domain in mark.value.parameters.values())
 
-    entered = set()
-    for value in values:  # the list grows during the loop
+    seen = (one.seen for own in vars(view)[TRANSLATIONS].values() for one in own.values())
+    gained = {field for typ in nested_types(seen) for field, _ in getattr(typ, "hidden", ())}
+    entered: set[object] = set()
+    for k, value in enumerate(values, 1):  # the list grows during the loop
         if id(value) not in entered:
             entered.add(id(value))
             values += _parts(value)
+            if is_record_class(value):
+                values += (default for field, default in field_defaults(value).items() if field not in gained)
             for member in names_in(value.__code__) if _is_written(value) else ():
                 if member not in names:
                     add_member(member)
+        if k == len(values):
+            held = (getattr(typ, "cls", None) or getattr(typ, "element_type", None) for typ in nested_types(types))
+            members = {key: one for key, one in _members_of([*values, *held], names) if key not in entered}
+            entered.update(members)
+            values += members.values()
     return [*map(_describe, values)]
 
 
+def _members_of(values: Sequence[Any], names: Collection[str]) -> Iterator[tuple[tuple[type, str], Any]]:
+    """Yield the methods and constants that code with these names may take from the classes among some values."""
+    for cls in (
+        base for one in values if isinstance(one, type) for base in one.__mro__ if _is_authors(base.__module__)
+    ):
+        fields = field_names(cls) if is_record_class(cls) else ()
+        for name, member in vars(cls).items():
+            is_used = name in names or (name.startswith("__") and _is_written(member))
+            if is_used and name not in fields and not isinstance(member, Enum):
+                yield (cls, name), member
+
+
 def _is_written(value: Any) -> bool:
-    """Return whether a value is a function of a model's author, and not one that a dataclass has generated."""
-    file = value.__code__.co_filename if isinstance(value, FunctionType) else "<"
+    """Return whether a value is a function of a model's author, and not one that Python has generated."""
+    is_function = isinstance(value, FunctionType) and value.__name__ != "__annotate__"
+    file = inspect.unwrap(value).__code__.co_filename if is_function else "<"
     return not file.startswith("<") and not is_conclave_file(file) and _is_authors(value.__module__)
 
 
@@ -74,7 +103,7 @@ def _describe(value: Any) -> str:
         return value.__name__
     if isinstance(value, Enum):
         return f"{value.name} = {value._value_!r}"
-    return type(value).__name__ if [*_parts(value)] else repr(value)
+    return type(value).__name__ if [*_parts(value)] or isinstance(value, Logger) else repr(value)
 
 
 def _parts(value: Any) -> Iterator[object]:
@@ -84,11 +113,6 @@ def _parts(value: Any) -> Iterator[object]:
             yield from (*(value.__defaults__ or ()), *(value.__kwdefaults__ or {}).values())
             cells = zip(value.__code__.co_freevars, value.__closure__ or (), strict=True)
             yield from (cell.cell_contents for name, cell in cells if name != "__class__")
-        case type() if _is_authors(value.__module__):
-            # Members that an enum gains are no difference. Those that the code names are parts of the function.
-            own = (member for name, member in vars(value).items() if not name.endswith("_") or _is_written(member))
-            yield from (one for one in own if not isinstance(one, Enum) and not inspect.isdatadescriptor(one))
-            yield from (member.fget for member in vars(value).values() if isinstance(member, property))
         case property() | staticmethod() | classmethod():
             yield function_of(value)
         case dict():

@@ -1,7 +1,6 @@
 """What the mix of versions asks of one model class, which is loaded as it is alone."""
 
 import inspect
-from collections.abc import Iterator
 from dataclasses import dataclass
 from functools import cached_property, partial
 from types import FunctionType
@@ -103,8 +102,7 @@ class Version:
 
     def position(self, name: str | None = None) -> Position | None:
         """Return where the version defines a name, or else its class."""
-        owners: Iterator[type] = (base for base in reversed(self.classes) if name in vars(base))
-        owner = next(owners, None)
+        owner = next((base for base in reversed(self.classes) if name in vars(base)), None)
         return class_position(self.model) if owner is None or name is None else member_position(owner, name)
 
 
