@@ -8,7 +8,7 @@ from conclave.loading.find_model import find_model
 from conclave.semantics.compiler.compile import compile_model
 from tests.editing import edited
 from tests.loading.versions.seats import sign
-from tests.loading.versions.test_shared_state import model
+from tests.loading.versions.smallest import model
 
 pytestmark = [
     pytest.mark.soundness,

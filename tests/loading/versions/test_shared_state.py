@@ -7,35 +7,13 @@ from conclave.errors import InternalError, ModelMistake
 from conclave.loading.versions import merging
 from tests.editing import edited
 from tests.loading.versions.seats import SEATS, sign
+from tests.loading.versions.smallest import HEAD, model
 
 pytestmark = [
     pytest.mark.soundness,
     pytest.mark.costly,
     pytest.mark.filterwarnings("ignore::conclave.errors.ConclaveWarning"),
 ]
-
-HEAD = """
-from dataclasses import dataclass
-from enum import Enum
-from typing import NamedTuple
-from conclave import *
-{top}
-
-class Base(Election):
-    claims = ("uniqueness",)
-    n = Param(2)
-    leads = Map(Election.Node, bool)
-
-    def is_leader(self, i):
-        return self.leads[i]
-
-    def forget(self, i):
-        self.leads[i] = False
-"""
-
-
-def model(top, body):
-    return HEAD.format(top=top) + body
 
 
 def test_an_initial_value_inside_a_map_is_that_of_the_old_version(upgrade):

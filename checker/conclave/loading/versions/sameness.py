@@ -75,15 +75,14 @@ def _members_of(values: Sequence[Any], names: Collection[str]) -> Iterator[tuple
     ):
         fields = field_names(cls) if is_record_class(cls) else ()
         for name, member in vars(cls).items():
-            is_used = name in names or (name.startswith("__") and _is_written(member))
+            is_used = name in names or (name.startswith("__") and _is_written(member) and member.__name__ == name)
             if is_used and name not in fields and not isinstance(member, Enum):
                 yield (cls, name), member
 
 
 def _is_written(value: Any) -> bool:
     """Return whether a value is a function of a model's author, and not one that Python has generated."""
-    is_function = isinstance(value, FunctionType) and value.__name__ != "__annotate__"
-    file = inspect.unwrap(value).__code__.co_filename if is_function else "<"
+    file = inspect.unwrap(value).__code__.co_filename if isinstance(value, FunctionType) else "<"
     return not file.startswith("<") and not is_conclave_file(file) and _is_authors(value.__module__)
 
 

@@ -99,8 +99,7 @@ def require_one_answer(
         passed = [model if one == SelfReference() else one for one in arguments]
         named = {key: model if one == SelfReference() else one for key, one in keywords.items()}
         with suppress(ModelMistake, Disabled):  # it reads what this version lacks, or it is no mere question
-            own, passed = unbound(own, view, passed)
-            answer = beside.snapshot(beside.call(own, passed, named, node.position), node)
+            answer = beside.snapshot(beside.call(*unbound(own, view, passed), named, node.position), node)
             answers.add(answer.leaves if isinstance(answer, Value) else answer)
     if len(answers) > 1:
         problem = f"{name or written.__name__} answers differently in the versions, and nothing here says whose it is"
