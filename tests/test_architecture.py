@@ -28,6 +28,7 @@ FRONT_DOORS = ("__init__", "__main__", "errors", "actors")
 
 CIRCLES_FOR_TYPES = {
     ("specs.proofs.", "models."): "A proof continues the class of its model, which loads it.",
+    ("loading.versions.mix", "loading.versions.merging"): "A mix knows the merge that has derived its class.",
 }
 """Imports that close a circle for type checkers alone: how the names of both modules begin, and the reason."""
 

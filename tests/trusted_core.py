@@ -132,6 +132,11 @@ TOOL_ENTRIES = (
     "checking/verdicts/credits.py",
     # A model's name may be that of an upgrade, or of a revision.
     "loading/versions/names.py",
+    # The compiler and the properties ask these only about the model of an upgrade.
+    "language/data/translation.py",
+    "language/faults/upgrade_steps.py",
+    "language/faults/version_views.py",
+    "semantics/compiler/versions.py",
     "loading/versions/paths.py",
     # Which method fits a request.
     "engines/smt/effort.py",

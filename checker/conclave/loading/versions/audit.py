@@ -115,8 +115,8 @@ class VersionAudit:
         mix = self._mix
         is_hook = release is None
         release = release or self._release_of(state, process)
-        k = [*mix.__views__].index(release)
-        version, alone = mix.__merge__.versions[k], versions_alone(mix)[k]
+        version = mix.__views__[release].__version__
+        alone = versions_alone(mix)[mix.__merge__.versions.index(version)]
         try:
             if is_hook and hasattr(version.model, name):
                 given = own = arguments

@@ -115,8 +115,7 @@ class Merge:
         if newest.leader_of is not Election.leader_of:
             common["__all_follow__"] = all_follow
 
-        body = {**dict(self._declarations()), **dict(self._parameters()), **dict(self._conditions())}
-        body |= dict(self._rules())
+        body = dict([*self._declarations(), *self._parameters(), *self._conditions(), *self._rules()])
         body |= {
             "__doc__": f"A rolling upgrade to {newest.__name__}.",
             "__merge__": self,

@@ -1,4 +1,7 @@
-"""``Mix``: how the model of a mixed cluster is bound. Each declaration is resolved by the version that has made it."""
+"""``Mix``: how the model of a mixed cluster is bound. Each declaration is resolved by the version that has made it.
+
+Binding the rules also notes how each version sees the shared types. Then the mix compares what the versions must share.
+"""
 
 from collections.abc import Sequence
 from dataclasses import replace
@@ -19,6 +22,7 @@ from conclave.language.data.variant import AS_WRITTEN, VARIANT, copy_model, vari
 from conclave.language.faults.store_faults import PARTY_CUTS, SERVICE_CUTS
 from conclave.language.faults.upgrades import Upgrades
 from conclave.language.faults.version_views import as_version
+from conclave.language.network import Links
 from conclave.language.rules import when
 from conclave.language.timers import timers_of
 from conclave.language.truncation import declared_units
@@ -92,7 +96,7 @@ class Mix(Upgrades):
                 first, second = (_shared_meaning(view, name, merge) for view in views)
                 if first != second:
                     raise conflict(problem, remedy, name, earlier, later)
-            if _units_of(views[0]) != _units_of(views[0], self):
+            if _units_of(views[0], views[0]) != _units_of(views[0], self):
                 problem = "the unit of a Truncation depends on a parameter in which they differ"
                 raise conflict(problem, "write the unit as a number", None, earlier, later)
             for name, _ in sorted(_clocks_of(earlier, later, self) ^ _clocks_of(later, earlier, self), key=str):
@@ -126,9 +130,9 @@ def _may_drop(mix: Any, network: str) -> bool:
     return len(served) < len(mix.__views__) * len({i for _, i in served})
 
 
-def _units_of(view: Any, model: Any = None) -> list[Any]:
-    """Return the units of a version's truncations, with the parameters of ``model`` or else with its own."""
-    return [evaluate(unit, (model or view).parameters, model or view) for unit in declared_units(type(view))]
+def _units_of(view: Any, model: Any) -> list[Any]:
+    """Return the units of a version's truncations, with the parameters of ``model``."""
+    return [evaluate(unit, model.parameters, model) for unit in declared_units(type(view))]
 
 
 def _clocks_of(version: Version, other: Version, mix: Any) -> set[tuple[str, Any]]:
@@ -205,14 +209,13 @@ def _translations(
 
 
 def _own_message(view: Any, network: str) -> Type:
-    own = view.__version__.members[network].links(view.parameters, view)
+    own: Links = view.__version__.members[network].links(view.parameters, view)
     shared = view.networks[network]
     for key in ("capacity", "is_open", "order", "losses", "duplicates", "node", "groups"):
         if str(getattr(own, key)) != str(getattr(shared, key)):
             later = view.__declarer__(network).__version__
             raise conflict(f"{network} differs in {key}", "give both the same", network, view.__version__, later)
-    message: Type = own.message
-    return message
+    return own.message
 
 
 def _translated(values: InitialValues, translation: Translation, name: str, version: Version) -> InitialValues:
