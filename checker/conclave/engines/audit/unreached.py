@@ -60,7 +60,7 @@ def _own_functions(model: Model) -> list[core.Function]:
         return _lowered([type(model)])
     rules = {version.function(name) for version in merge.versions for name in version.rules}
     used = {version.function(name) for version, name in merge.steps.values()}
-    used |= {version.function(name) for name, having in merge.shared_faults.items() for version in having}
+    used |= {version.function(name) for name, having in merge.shared_rules.items() for version in having}
     return _lowered((version.model for version in merge.versions), rules - used)
 
 
