@@ -46,6 +46,8 @@ TOOLS = {
         "loading/versions/",
         "language/faults/upgrades.py",
         "language/faults/upgrade_steps.py",
+        "language/faults/rollouts.py",
+        "checking/further/empty_rollout.py",
         "language/faults/version_views.py",
         "language/data/translation.py",
         "semantics/compiler/versions.py",
@@ -138,6 +140,9 @@ TOOL_ENTRIES = (
     "language/faults/version_views.py",
     "semantics/compiler/versions.py",
     "loading/versions/paths.py",
+    # What is asked of a rollout.
+    "language/faults/rollouts.py",
+    "checking/further/empty_rollout.py",
     # Which method fits a request.
     "engines/smt/effort.py",
     "engines/zones/locality.py",

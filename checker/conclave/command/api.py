@@ -419,6 +419,7 @@ def check_upgrade(
     parameters: those of all versions, the faults, and ``rollbacks`` or ``rollout``.
 
     The result has ``holds``, ``rows`` and ``rollouts``. A row has a ``title``, and a ``result`` as of ``check``.
+    Further rows try the faults that the versions declare, and ``not_tried`` lists those that have none.
 
     Example::
 

@@ -12,8 +12,9 @@ from collections.abc import Sequence
 from functools import partial
 from typing import TYPE_CHECKING
 
+from conclave.base.commands import command_line
 from conclave.base.errors import UsageError
-from conclave.command.common import Subcommands, exit_status, parse_seconds
+from conclave.command.common import Subcommands, add_verbose, exit_status, parse_seconds
 from conclave.command.write_reports import add_outputs
 
 if TYPE_CHECKING:
@@ -45,6 +46,7 @@ def add_to(commands: Subcommands) -> None:
     command.add_argument("--seconds", type=parse_seconds, metavar="S", help="time limit for each row")
     command.add_argument("--memory", metavar="SIZE", help="memory limit, such as 2G")
     command.add_argument("--threads", type=int, metavar="K", help="threads of a search (default: all cores)")
+    add_verbose(command, "explain each assumption, and print all notes")
     command.add_argument("--json", action="store_true", help="print the result as JSON")
     command.add_argument("--save", metavar="FILE.json", help="save the first counterexample, for conclave replay")
     add_outputs(command, "of_run")
@@ -54,19 +56,23 @@ def add_to(commands: Subcommands) -> None:
 def run(args: argparse.Namespace) -> int:
     from conclave.command.progress import load_kernels
     from conclave.command.show_upgrade import rollouts_text, row_text, upgrade_as_dict
+    from conclave.command.terminal import labeled
     from conclave.command.write_reports import check_targets
     from conclave.regression.comparing.upgrading import UpgradeCheck
 
     check_targets(args)
     settings = [word for word in args.words if re.match(r"\w+=", word) and ".py" not in word]
-    releases = _releases([word for word in args.words if word not in settings], args.old, args.new)
+    names = [word for word in args.words if word not in settings]
+    releases = _releases(names, args.old, args.new)
     upgrade = UpgradeCheck(releases, _assignments(settings), args.property, partial(_check, args))
     load_kernels(quiet=args.json)
 
     for row in upgrade.rows():
         if not args.json:
             print(row_text(row), flush=True)
-    shown = _show_failure(args, upgrade.result)
+    if upgrade.result.not_tried and not args.json:
+        print(labeled("skipped", *upgrade.result.not_tried))
+    shown = _show_failure(args, upgrade.result, _further_faults(args, names, settings, upgrade.result))
     rollouts = [*upgrade.rollouts()]
     if args.json:
         print(json.dumps(upgrade_as_dict(upgrade.result), indent=2))
@@ -106,7 +112,21 @@ def _check(args: argparse.Namespace, model: Model, name: str, properties: Sequen
         return run_engine(request)
 
 
-def _show_failure(args: argparse.Namespace, result: UpgradeResult) -> Run:
+def _further_faults(args: argparse.Namespace, names: list[str], settings: list[str], result: UpgradeResult) -> str:
+    """Propose the faults that the proofs leave out, unless the versions have declared theirs."""
+    from conclave.diagnosing.faults.untried import untried_in
+
+    if not result.holds or any(row.declared for row in result.rows):
+        return ""
+    untried = untried_in(next(row.result for row in result.rows if row.is_mixed))
+    if untried is None or (completed := untried.added_to(settings)) == settings:
+        return ""
+    repeated = {"--old": args.old, "--new": args.new, "--property": args.property}
+    options = [word for option, values in repeated.items() for value in values for word in (option, value)]
+    return f"{untried.summary}: {command_line('upgrade', *names, *completed, *options)}"
+
+
+def _show_failure(args: argparse.Namespace, result: UpgradeResult, further: str) -> Run:
     """Simplify and print the first counterexample. Return its result, or else that of the last row."""
     from conclave.command.show import counterexamples
     from conclave.command.show_upgrade import ending_text
@@ -120,7 +140,7 @@ def _show_failure(args: argparse.Namespace, result: UpgradeResult) -> Run:
     first = next(iter(counterexamples(found, False, ())[1]), None) if found.refuted else None
     is_kept = first is not None and keep_last_run(found, first)
     if not args.json:
-        print(ending_text(row.title, found, first, is_kept, args.property))
+        print(ending_text(row.title, found, first, is_kept, args.property, further, args.verbose))
         sys.stdout.flush()
     return found
 

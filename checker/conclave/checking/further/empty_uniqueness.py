@@ -23,13 +23,13 @@ from conclave.semantics.results.scope_text import is_switched_off
 from conclave.semantics.results.verdict import UNIQUENESS, Stop
 from conclave.specs.election import elected, has_equal_terms
 
-_FIRST_RUNS = 10
-_RUNS = 100
+FIRST_RUNS = 10
+RUNS = 100
 _STEPS = 200
 _LONG_STEPS = 5000
 _LONG_EVERY = 25
 """A few runs are long, since each tick of a timeout is a step."""
-NO_LEADER_SEEN = f"no node leads in {_RUNS} random runs of up to {_LONG_STEPS} steps"
+NO_LEADER_SEEN = f"no node leads in {RUNS} random runs of up to {_LONG_STEPS} steps"
 PERHAPS_VACUOUS = Stop(
     Cause.INCONCLUSIVE,
     f"it is proved, but perhaps vacuously: {NO_LEADER_SEEN}; a complete search with --engine {EXPLORER} decides that",
@@ -48,7 +48,7 @@ def empty_uniqueness(check: Check) -> Iterator[Evidence]:
         return  # the check fails anyway, and keeps what it has proved
 
     goals = [elected] if type(model).term_of is Election.term_of else [elected, has_equal_terms]
-    if all(_is_met(goal, model, _FIRST_RUNS) for goal in goals):
+    if all(is_met_in_random_runs(goal, model, FIRST_RUNS) for goal in goals):
         return
     with suppress(ModelFault, ModelMistake):  # a prover may accept a larger model than the explorer does
         explored = check.explore(model, [UNIQUENESS], budgets.SECOND_OPINION_STATES).verdict(UNIQUENESS)
@@ -61,10 +61,10 @@ def empty_uniqueness(check: Check) -> Iterator[Evidence]:
 
 
 def has_leader_in_random_runs(model: Model) -> bool:
-    return _is_met(elected, model, _RUNS)
+    return is_met_in_random_runs(elected, model, RUNS)
 
 
-def _is_met(goal: Callable[[Election], bool], model: Model, runs: int) -> bool:
+def is_met_in_random_runs[M: Model](goal: Callable[[M], bool], model: Model, runs: int) -> bool:
     interpreter = Interpreter(Rebinder.of(Rebinder.of(model).fresh()).for_single_runs(fit_sizes))
     # Many faults have a step for each pair of nodes, and trying them in vain would take nearly all the time.
     excluded = {rule.name for rule in model.rules if is_switched_off(model, rule)}

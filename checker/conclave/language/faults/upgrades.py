@@ -130,18 +130,21 @@ class Upgrades(Election):
         self.__replace__(i, to)
 
     def __replace__(self: Any, i: int, to: str) -> None:
-        when(all(self.installed[j] == self.installed[i] or self.installed[j] == to for j in self.Node))
-        if self.rollout != Rollout.ALL_STOP_FIRST:
-            when(not any(self.is_stopped[j] for j in self.Node))
-        if self.rollout == Rollout.FOLLOWERS_FIRST and self.is_leader(i):
-            when(all(j == i or self.installed[j] == to for j in self.Node))
-        if self.rollout == Rollout.WAITS_FOR_HEALTH:
-            when(self.__is_healthy__())
+        when(self.__may_replace__(i, to))
         if self.crashes != UNLIMITED:
             self.crashes_left += 1
         self.crash(i)
         self.installed[i] = to
         self.is_stopped[i] = True
+
+    def __may_replace__(self, i: int, to: str) -> bool:
+        if not all(self.installed[j] == self.installed[i] or self.installed[j] == to for j in self.Node):
+            return False
+        if self.rollout != Rollout.ALL_STOP_FIRST and any(self.is_stopped[j] for j in self.Node):
+            return False
+        if self.rollout == Rollout.FOLLOWERS_FIRST and self.is_leader(i):
+            return all(j == i or self.installed[j] == to for j in self.Node)
+        return self.rollout != Rollout.WAITS_FOR_HEALTH or self.__is_healthy__()
 
     def __is_healthy__(self) -> bool:
         """Return whether all nodes are up, one leads, and the others follow it if they follow anyone."""

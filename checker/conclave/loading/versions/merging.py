@@ -264,7 +264,7 @@ def _code_of(version: Version) -> Iterator[type]:
 def _require_plain_election(version: Version) -> None:
     model: type[Model] = version.model
     if not Traits.of_class(model).has_editable_rules:
-        remedy = "write a model of its election, as conclave new does"
+        remedy = "write a model of its election, or let a program's script differ by node (conclave help upgrades)"
         raise ModelMistake(
             f"{model.__name__} is real code, whose upgrade cannot be checked", remedy, version.position()
         )

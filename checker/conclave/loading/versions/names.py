@@ -63,7 +63,8 @@ def upgrade_parameters[T](model: type[Model], shared: Mapping[str, T], own: Sequ
     for version, given in zip(merge.versions, own, strict=True):
         for name in given.keys() - {*version.parameters}:
             if name in model.declared_parameters and name in version.model.declared_parameters:
-                raise UsageError(f"{name} belongs to the environment, which the versions share: give it to both")
+                remedy = "give it to both" + "; the model raft-members adds and removes nodes" * (name == "n")
+                raise UsageError(f"{name} belongs to the environment, which the versions share: {remedy}")
             raise UsageError(f"the {version.release} version has no parameter {name}")
         chosen = {name: value for name, value in {**shared, **given}.items() if name in version.parameters}
         values |= {merge.parameter(version, name): value for name, value in chosen.items()}

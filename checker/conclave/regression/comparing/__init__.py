@@ -17,5 +17,5 @@ configurations that fail there to its suite, for ``conclave check --record``.
 
 ``by_rules.py`` combines the last two, which need no graph. ``changed_models.py`` finds the versions in a Git
 repository, and ``loading/versions/`` loads the old one. For mutants, start with ``mutation_testing.py``; ``mutants.py``
-generates them. ``upgrading.py`` has the checks of ``conclave upgrade``.
+generates them. ``upgrading.py`` has the checks of ``conclave upgrade``, and ``declared_faults.py`` finds their faults.
 """

@@ -1,22 +1,28 @@
-"""The checks of a rolling upgrade: each version alone, the mixed cluster, its rollback, and skipped releases.
+"""The checks of a rolling upgrade: each version alone, the mixed cluster, its rollback, skipped releases, and faults.
 
 Each row is an ordinary check, of a version or of the model that ``loading/versions/`` makes of several.
 """
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
+from functools import partial
 from itertools import combinations
 from typing import Any, NamedTuple
 
 from conclave.base.errors import NoEffect, UsageError
-from conclave.language.faults.upgrades import Rollout, releases_of
+from conclave.diagnosing.faults.faults import switched_off
+from conclave.language.faults.rollouts import NO_STUCK_ROLLOUT, NO_UPGRADE, has_rollout, may_get_stuck
+from conclave.language.faults.upgrades import Rollout, releases_of, starts_in_rollout
 from conclave.language.model import Model
 from conclave.language.parameter_text import instantiate, parameters_from_keywords, parse_parameters
 from conclave.language.params import UNLIMITED
 from conclave.loading.versions.names import merged, upgrade_parameters
 from conclave.loading.versions.old_tree import ModelVersion
 from conclave.loading.versions.paths import ARROW
+from conclave.loading.versions.views import RESTART_BUDGETS
+from conclave.regression.comparing.declared_faults import declarations_in
 from conclave.semantics.requests.property_selection import existing_properties
+from conclave.semantics.results.election_properties import normalize_property_name
 from conclave.semantics.results.passing import Status, passes
 from conclave.semantics.results.verdict import Run
 
@@ -47,12 +53,35 @@ def with_own_parameters[V](
 
 @dataclass(frozen=True)
 class UpgradeRow:
-    """is_repeated: the result is that of the row above, whose violation this row has, too."""
+    """One check.
+
+    is_repeated: the result is that of the row above, whose violation this row has, too.
+    declared: the parameters that come from ``survives`` or from a suite, as on the command line.
+    deciding_row: for a stricter rollout, the title of the row that has decided, unless that is the first to fail.
+    only: for a stricter rollout, the properties to which it is limited, since a version violates others alone.
+    """
 
     title: str
     result: Run
     is_mixed: bool = True
     is_repeated: bool = False
+    declared: tuple[str, ...] = ()
+    deciding_row: str = ""
+    only: tuple[str, ...] = ()
+
+    @property
+    def lacks_upgrades(self) -> bool:
+        """Whether it is about a rollout in which no node is ever upgraded."""
+        reasons = (verdict.vacuous for verdict in self.result.verdicts)
+        return self.is_mixed and (not has_rollout(self.result.model) or NO_UPGRADE in reasons)
+
+    @property
+    def statuses(self) -> list[Status]:
+        return [*self.result.statuses(), *[Status.UNCHECKED] * self.lacks_upgrades]
+
+    @property
+    def holds(self) -> bool:
+        return passes(self.statuses)
 
 
 @dataclass(frozen=True)
@@ -60,20 +89,32 @@ class UpgradeResult:
     """What ``check_upgrade`` has found.
 
     rows: the checks, each with a ``title`` and a ``result`` like that of ``check``.
-    rollouts: after a violation, the checks of the violated properties with a stricter order of the nodes.
+    rollouts: after a violation, the worst of all rows with each stricter order of the nodes.
+    not_tried: the declared faults that have no row, each with the reason.
     """
 
     rows: list[UpgradeRow] = field(default_factory=list)
     rollouts: list[UpgradeRow] = field(default_factory=list)
+    not_tried: list[str] = field(default_factory=list)
 
     @property
     def statuses(self) -> list[Status]:
-        return [status for row in self.rows for status in row.result.statuses()]
+        return [status for row in self.rows for status in row.statuses]
 
     @property
     def holds(self) -> bool:
         """Whether all properties hold in all rows."""
         return passes(self.statuses)
+
+
+class _Question(NamedTuple):
+    """What a row asks about a mixed cluster."""
+
+    title: str
+    releases: Sequence[Release]
+    shared: Mapping[str, Any]
+    properties: tuple[str, ...]
+    declared: tuple[str, ...] = ()
 
 
 class UpgradeCheck:
@@ -82,11 +123,12 @@ class UpgradeCheck:
     def __init__(
         self, releases: Sequence[Release], shared: Mapping[str, Any], properties: Sequence[str], check: CheckModel
     ) -> None:
-        self._properties = properties
         self._releases = releases
-        self._shared = shared
         self._check = check
-        self._model = self._mixed(releases)
+        self._known: dict[object, Run] = {}
+        self._failed: _Question | None = None
+        self._widest = _Question("upgrade and rollback", releases, {"rollbacks": 1, **shared}, tuple(properties))
+        self._model = self._mixed(self._widest)
         self.result = UpgradeResult()
 
     def rows(self) -> Iterator[UpgradeRow]:
@@ -98,47 +140,128 @@ class UpgradeCheck:
                 return
 
     def _rows(self) -> Iterator[UpgradeRow]:
-        releases = self._releases
-        names = releases_of(len(releases))
-        for release, name in zip(releases, names, strict=True):
-            model = self._alone(release)
-            is_newest = release is releases[-1]  # only its properties are all known
-            own = [one for one in self._properties if is_newest or existing_properties(model, [one])]
-            if own or not self._properties:
-                yield UpgradeRow(f"{name} alone, with restarts", self._check(model, release.name, own, 1), False)
+        widest = self._widest
+        yield from self._alone_rows(widest)
 
-        upgrade = self._search(releases, rollbacks=0)
-        yield UpgradeRow(f"upgrade, {self._model.parameters['rollout'].value}", upgrade)
-        rollbacks = self._model.parameters["rollbacks"] if "rollbacks" in self._shared else 1
-        if rollbacks:
-            result = upgrade if upgrade.refuted else self._search(releases, rollbacks=rollbacks)
-            yield UpgradeRow("upgrade and rollback", result, is_repeated=result is upgrade)
-        for first, last in combinations(range(len(releases)), 2):
-            if last - first > 1:
-                result = self._search([releases[first], releases[last]], rollbacks=0)
-                yield UpgradeRow(f"{names[first]} straight to {names[last]}", result)
+        rollout = self._model.parameters["rollout"]
+        title = f"upgrade, {rollout.value}" if rollout is Rollout.ANY_ORDER else "upgrade"
+        upgrade = self._own_row(widest._replace(title=title, shared={**widest.shared, "rollbacks": 0}))
+        yield upgrade
+        if self._model.parameters["rollbacks"]:
+            is_repeated = bool(upgrade.result.refuted)
+            yield replace(upgrade, title=widest.title, is_repeated=True) if is_repeated else self._own_row(widest)
+        yield from map(self._own_row, self._skipping(widest))
+
+        for question in self._with_declared_faults(widest, self.result.not_tried):
+            # More faults only add runs, so a violation would remain.
+            if any(row.is_mixed and (row.result.violated or row.lacks_upgrades) for row in self.result.rows):
+                return
+            row = self._own_row(question)
+            if row.result.refuted:
+                yield from self._alone_rows(question)
+            yield row
+
+    def _own_row(self, question: _Question) -> UpgradeRow:
+        row = self._mixed_row(question)
+        if self._failed is None and row.result.refuted:
+            self._failed = question
+        return row
+
+    # Stricter rollouts.
 
     def rollouts(self) -> Iterator[UpgradeRow]:
-        """Try the stricter orders on the first mixed cluster that violates what no version does alone."""
+        """Try the stricter orders if a mixed cluster violates what no version does alone."""
         rows = self.result.rows
         alone = {name for row in rows if not row.is_mixed for name in row.result.refuted}
-        failed = next((row.result for row in rows if row.is_mixed and row.result.refuted.keys() - alone), None)
-        if failed is None or "rollout" in self._shared or rows[-1].result.interrupted:
+        names = {name: None for row in rows if row.is_mixed for name in row.result.refuted if name not in alone}
+        if self._failed is None or not names or "rollout" in self._widest.shared or rows[-1].result.interrupted:
             return
-        names = [name for name in failed.refuted if name not in alone]
-        given = {name: failed.model.parameters[name] for name in failed.parameters}
+        failed = self._failed._replace(properties=tuple(names))
+        only = failed.properties if alone else ()
         for rollout in (one for one in Rollout if one is not Rollout.ANY_ORDER):
-            model = instantiate(type(failed.model), given | {"rollout": rollout})
-            row = UpgradeRow(rollout.value, self._check_mixed(model, failed.name, names))
-            self.result.rollouts.append(row)
-            yield row
+            held: list[UpgradeRow] = []
+            for row in self._rows_with(rollout, failed, only):
+                if not row.holds:
+                    break
+                held.append(row)
+            else:
+                row = max((one for one in held if one.is_mixed), key=lambda one: bool(one.result.bounded))
+            deciding_row = "" if row.title == failed.title else row.title
+            self.result.rollouts.append(replace(row, title=rollout.value, deciding_row=deciding_row, only=only))
+            yield self.result.rollouts[-1]
             if row.result.interrupted:
                 return
 
-    def _search(self, releases: Sequence[Release], **changes: Any) -> Run:
-        return self._check_mixed(
-            self._mixed(releases, **changes), ARROW.join(one.name for one in releases), self._properties
+    def _rows_with(self, rollout: Rollout, failed: _Question, only: tuple[str, ...]) -> Iterator[UpgradeRow]:
+        """Yield rows that cover all those of the command with this rollout, the likeliest to fail first."""
+        widest = self._widest._replace(
+            shared={**self._widest.shared, "rollout": rollout}, properties=only or self._widest.properties
         )
+        if rollout is not Rollout.ALL_STOP_FIRST:  # the versions still meet, and this search ends at the violation
+            again = failed._replace(shared={**failed.shared, "rollout": rollout})
+            yield self._mixed_row(again, asks_about_end=False)
+        yield self._mixed_row(widest if self._model.parameters["rollbacks"] else widest._replace(title="upgrade"))
+        yield from map(self._mixed_row, self._skipping(widest))
+        yield from map(self._mixed_row, self._with_declared_faults(widest, []))
+        yield from self._alone_rows(widest)
+
+    # The questions.
+
+    def _skipping(self, widest: _Question) -> Iterator[_Question]:
+        releases = self._releases
+        names = releases_of(len(releases))
+        for first, last in combinations(range(len(releases)), 2):
+            if last - first > 1:
+                title = f"{names[first]} straight to {names[last]}"
+                shared = {**widest.shared, "rollbacks": 0}
+                yield _Question(title, [releases[first], releases[last]], shared, widest.properties)
+
+    def _with_declared_faults(self, widest: _Question, not_tried: list[str]) -> Iterator[_Question]:
+        """A declaration replaces the user's other faults. The user's values take precedence over its own."""
+        off = switched_off(type(self._model))
+        tried = self._model.parameters
+        own = {name for release in self._releases for name in release.parameters}
+        seen = []
+        for declaration in (one for release in self._releases[::-1] for one in declarations_in(release.version)):
+            values = declaration.parameters
+            kept = {
+                name: value
+                for name, value in widest.shared.items()
+                if name in values or name not in off or tried[name] == off[name]
+            }
+            added = {name: value for name, value in values.items() if name not in kept and name not in own}
+            key = {*_assignments(added)}, declaration.only, declaration.failing
+            if added.keys().isdisjoint(off) or key in seen:
+                continue
+            seen.append(key)
+            try:
+                model = _without_idle(added, partial(self._with_added, widest._replace(shared=kept)))
+            except UsageError as refusal:
+                not_tried.append(f"{' '.join(_assignments(added))}: {str(refusal).partition('\n')[0]}")
+                continue
+
+            properties = declaration.properties(model, widest.properties)
+            if properties is None or all(model.parameters[name] in (off[name], tried[name]) for name in off):
+                continue
+            if declaration.is_large:
+                not_tried.append(f"{' '.join(_assignments(added))}: the configuration is large; give its parameters")
+            else:
+                yield _Question(
+                    "upgrade, declared faults", widest.releases, kept | added, properties, _assignments(added)
+                )
+
+    def _with_added(self, question: _Question, added: Mapping[str, Any]) -> Model:
+        return self._mixed(question._replace(shared={**question.shared, **added}))
+
+    # The searches.
+
+    def _mixed_row(self, question: _Question, asks_about_end: bool = True) -> UpgradeRow:
+        model = self._mixed(question)
+        names = question.properties
+        if names and asks_about_end and may_get_stuck(model):
+            names = tuple(dict.fromkeys([*map(normalize_property_name, names), NO_STUCK_ROLLOUT]))
+        result = self._check_mixed(model, ARROW.join(one.name for one in question.releases), names)
+        return UpgradeRow(question.title, result, declared=question.declared)
 
     def _check_mixed(self, model: Model, name: str, properties: Sequence[str]) -> Run:
         """A stopped node falls behind, so a bug may need a wider spread of terms than either version alone does."""
@@ -150,26 +273,53 @@ class UpgradeCheck:
         wider = self._check(model, name, properties, 2)
         return wider if wider.refuted or wider.has_only_proofs or wider.interrupted else result
 
-    def _mixed(self, releases: Sequence[Release], **changes: Any) -> Model:
+    def _mixed(self, question: _Question) -> Model:
+        releases = question.releases
         model = merged(*(one.version for one in releases))
         others = (one.version.model for one in self._releases if one not in releases)
         skipped = {name for other in others for name in other.declared_parameters} - model.declared_parameters.keys()
-        shared = {name: value for name, value in {**self._shared, **changes}.items() if name not in skipped}
+        shared = {name: value for name, value in question.shared.items() if name not in skipped}
         return _bound(model, upgrade_parameters(model, shared, [one.parameters for one in releases]))
 
-    def _alone(self, release: Release) -> Model:
-        """Return a version with one more crash and restart, and without the faults that only others are open to."""
-        model = release.version.model
-        given = {name: value for name, value in self._shared.items() if name in model.declared_parameters}
-        for fault in ("crashes", "restarts"):
-            budget = self._model.parameters[fault]
-            given[fault] = budget if budget == UNLIMITED else budget + 1
-        while True:
-            try:
-                return _bound(model, given | {**release.parameters})
-            except NoEffect as refusal:
-                if refusal.parameter not in self._shared or given.pop(refusal.parameter, None) is None:
-                    raise UsageError(f"{release.name}: {refusal}") from None
+    def _alone_rows(self, question: _Question) -> Iterator[UpgradeRow]:
+        releases = self._releases
+        mix = self._mixed(question)
+        asked = [one for one in question.properties if normalize_property_name(one) != NO_STUCK_ROLLOUT]
+        for release, name in zip(releases, releases_of(len(releases)), strict=True):
+            model = _alone(release, question.shared, mix, starts_in_rollout(mix.parameters, len(releases)))
+            is_newest = release is releases[-1]  # only its properties are all known
+            own = [one for one in asked if is_newest or existing_properties(model, [one])]
+            if own or not question.properties:
+                key = release.name, type(model), repr(model.parameters), *own
+                if key not in self._known:
+                    self._known[key] = self._check(model, release.name, own, 1)
+                title = f"{name} alone, {'declared faults' if question.declared else 'with restarts'}"
+                yield UpgradeRow(title, self._known[key], is_mixed=False, declared=question.declared)
+
+
+def _alone(release: Release, shared: Mapping[str, Any], mix: Model, starts: int) -> Model:
+    """Return a version with a crash and a restart for each start in the mix, without the faults of other versions."""
+    model = release.version.model
+    given = {name: value for name, value in shared.items() if name in model.declared_parameters}
+    budgets = {name: UNLIMITED if (k := mix.parameters[name]) == UNLIMITED else k + starts for name in RESTART_BUDGETS}
+    try:
+        return _without_idle(given, lambda values: _bound(model, {**values, **budgets, **release.parameters}))
+    except NoEffect as refusal:
+        raise UsageError(f"{release.name}: {refusal}") from None
+
+
+def _without_idle(values: dict[str, Any], bind: Callable[[Mapping[str, Any]], Model]) -> Model:
+    """Bind a model, and remove from ``values`` the parameters that have no effect on it."""
+    while True:
+        try:
+            return bind(values)
+        except NoEffect as refusal:
+            if values.pop(refusal.parameter, None) is None:
+                raise
+
+
+def _assignments(values: Mapping[str, Any]) -> tuple[str, ...]:
+    return tuple(f"{name}={str(value).lower() if isinstance(value, bool) else value}" for name, value in values.items())
 
 
 def _bound(model: type[Model], values: Mapping[str, Any]) -> Model:

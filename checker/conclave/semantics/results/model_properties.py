@@ -5,6 +5,7 @@ from dataclasses import replace
 
 from conclave.language.classes.marks import RULE_MARK, mark_of
 from conclave.language.election import Election
+from conclave.language.faults.version_views import releases_in
 from conclave.language.model import Model
 from conclave.language.properties import (
     NO_DEADLOCK,
@@ -59,6 +60,10 @@ def temporal_properties(model: Model, asked: Sequence[str] = ()) -> list[Tempora
         from conclave.specs import operation
 
         standard += [prop for prop in temporal_in(operation) if prop.name in wanted]
+    if len(releases_in(model)) > 1:
+        from conclave.language.faults.rollouts import rollout_properties
+
+        standard += rollout_properties(model, [normalize_property_name(str(one)) for one in asked])
     return [*standard, *disambiguate(model, temporal_of(model))]
 
 
