@@ -1,8 +1,8 @@
 """Kubernetes' leader election with its timestamps, its polling and its default times, in milliseconds.
 
 Source: the package ``tools/leaderelection`` of Kubernetes' library client-go, at commit 32ce75a7 (July 2026). A
-candidate waits for the lease in the record, which is the holder's. Before v0.27, it waited for its own, and did not
-round it. Here all nodes have the same settings.
+candidate waits for the lease in the record, which is the holder's. Before v0.27, it waited for its own
+(``own_lease=true``), and did not round it. The settings of the nodes differ only during an upgrade.
 
 The leader writes its wall clock into a record every ``retry``. A candidate polls the record, and uses the timestamp
 only to notice a change. It takes over if it has seen none for ``lease``, by its own monotonic clock. With
@@ -26,6 +26,8 @@ Properties, and the assumptions they need:
 
 from conclave import Election, Instant, Map, Optional, Param, Party, Var, rule, timeout, when
 from conclave.errors import UsageError
+from conclave.language.faults.upgrades import Release, version_of
+from conclave.language.faults.version_views import as_version, releases_in
 
 SECOND = 1000
 
@@ -61,9 +63,8 @@ class ClientGo(Election, survives="party_cuts=1 drift_rate=1%"):
             "notices its next one, so a check with restarts= needs a lease that is up to 1 s longer",
         ): "",
         (
-            "all nodes have the same settings",
-            "all nodes have the same settings; while they differ, a candidate waits for the holder's lease, or before "
-            "v0.27 for its own",
+            "a release has one set of settings",
+            "the settings of the nodes differ only during an upgrade, which conclave upgrade checks",
         ): "",
     }
     __unsafe_delays__ = ("response", "demotion")
@@ -75,10 +76,13 @@ class ClientGo(Election, survives="party_cuts=1 drift_rate=1%"):
     retry = Param(2000, "RetryPeriod: time between two renewals", least=1)
     response = Param(0, "longest time that the calls of one poll or renewal take", least=0, time=True)
     demotion = Param(0, "longest time from a leader's deadline until its work has stopped", least=0, time=True)
+    own_lease = Param(False, "a candidate waits for its own lease instead of that in the record, as before v0.27")
 
     server = Party("server")
     holder = Var(Optional(Election.Node))
     renew_time = Var(Instant)
+    # This stands for the lease in the record, since an instant can only be added to a number with few values.
+    lease_release = Var(Release, initial="new")
 
     observed = Map(Election.Node, Instant)  # the renew_time of the last change that the node has noticed
     observed_holder = Map(Election.Node, Optional(Election.Node))
@@ -147,12 +151,21 @@ class ClientGo(Election, survives="party_cuts=1 drift_rate=1%"):
 
     def has_expired(self, i: int) -> bool:
         """Return whether the node takes the lease in the record for expired."""
-        return self.monotonic(i) >= self.observed_at[i] + self.lease - self.lease % _second(self)
+        if self.own_lease:
+            return self._has_waited_for(self, i)
+        for release in releases_in(self)[:-1]:
+            if self.lease_release == release:
+                return self._has_waited_for(as_version(self, release), i)
+        return self._has_waited_for(as_version(self, "new"), i)
+
+    def _has_waited_for(self, version: ClientGo, i: int) -> bool:
+        return self.monotonic(i) >= self.observed_at[i] + version.lease - version.lease % _second(version)
 
     def update(self, i: int) -> None:
         """Write the record, and lead until the deadline of the next renewal, with the longest delays."""
         self.holder = i
         self.renew_time = self.now(i)
+        self.lease_release = version_of(self, i)
         self.until[i] = self.monotonic(i) + self.response + self.retry + self.deadline + self.demotion
 
     def forget(self, i: int) -> None:

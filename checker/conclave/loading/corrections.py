@@ -34,6 +34,8 @@ class Correction:
     """What the new steps add to the ``limits`` of a suite. They make no recorded proof weaker."""
     former_defaults: Mapping[str, Any] = field(default_factory=dict, compare=False)
     """What an earlier file means if it leaves out a parameter, in the form of a suite's ``parameters``."""
+    former_defaults_in_upgrades: Mapping[str, Any] = field(default_factory=dict, compare=False)
+    """Likewise for the parameters that matter only if the nodes run different versions."""
     moved_rules: tuple[str, ...] = ()
     """The rules that are new, gone, or due at other times. The replay of an earlier run places their steps anew."""
 
@@ -84,6 +86,12 @@ CORRECTIONS = (
         former_defaults={"overrun": 0},
         moved_rules=("call_is_late", "feed_watchdog", "end_loop", "begin_loop"),
     ),
+    Correction(
+        "ClientGo",
+        "0.17.0",
+        "during an upgrade, a candidate waits for the lease in the record, and not for its own",
+        former_defaults_in_upgrades={"own_lease": True},
+    ),
 )
 
 
@@ -95,6 +103,14 @@ def corrections_of(model: type[Model], since: str = "") -> list[Correction]:
 
 def former_defaults(model: type[Model], table: Mapping[str, Any], since: str) -> dict[str, Any]:
     """Return the parameters that a file's ``table`` needs in addition, to mean what it meant in version ``since``."""
+    if merge := vars(model).get("__merge__"):
+        return {
+            merge.parameter(version, name): value
+            for version in merge.versions
+            for fix in reversed(corrections_of(version.model, since))
+            for name, value in fix.former_defaults_in_upgrades.items()
+            if name in version.parameters and table.keys().isdisjoint([name, merge.parameter(version, name)])
+        }
     fixes = reversed(corrections_of(model, since))  # the earliest has the default that the file knew
     own = {name for base in model.__mro__ if is_user_class(base) for name in vars(base)}
     former = {name: value for fix in fixes for name, value in fix.former_defaults.items()}

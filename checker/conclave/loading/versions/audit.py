@@ -2,7 +2,8 @@
 
 The interpreter calls this for the steps that it takes, and so for the states that the audit of any engine samples, and
 for each run that is replayed. The comparison knows nothing of views or seen types: it copies the state by the names of
-variables, fields and members. It skips what a version alone cannot have, such as a member that it lacks.
+variables, fields and members. It skips what a version alone cannot have, such as a member that it lacks,
+or the answer to ``version_of`` and ``as_node``.
 """
 
 from collections.abc import Callable, Sequence

@@ -269,8 +269,7 @@ def recorded_values(result: Run, engine: str) -> dict[KeyPath, Any]:
 
 def _with_results(configuration: Configuration, result: Run) -> Configuration:
     """Return the configuration as it is after recording."""
-    if not configuration.of_versions:  # their parameters stay in the tables old and new
-        configuration = configuration.migrated(type(result.model))
+    configuration = configuration.with_former_defaults(type(result.model))
     result = result.within_first_limits()
     # A verdict that is not final leaves the expectation as it is.
     outcomes = {v.property: v.outcome if v.is_final else configuration.expected(v.property) for v in result.verdicts}

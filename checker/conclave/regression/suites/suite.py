@@ -168,14 +168,19 @@ class Configuration:
         """Return whether the file leaves it possible that a version before ``version`` has recorded the results."""
         return version_key(self.earliest_version) < version_key(version)
 
-    def migrated(self, model: type[Model]) -> Configuration:
+    def with_former_defaults(self, model: type[Model]) -> Configuration:
         """Return the configuration with the defaults that a correction has taken from the model since the recording."""
-        if self.of_versions:
-            from conclave.loading.versions.names import upgrade_parameters
-
-            return replace(self, parameters=upgrade_parameters(model, self.parameters, self.of_versions))
         former = former_defaults(model, self.parameters, self.earliest_version)
         return replace(self, parameters=self.parameters | former)
+
+    def migrated(self, model: type[Model]) -> Configuration:
+        """Return the configuration with all parameters that the model is to get."""
+        whole = self.with_former_defaults(model)
+        if not self.of_versions:
+            return whole
+        from conclave.loading.versions.names import upgrade_parameters
+
+        return replace(self, parameters=upgrade_parameters(model, whole.parameters, self.of_versions))
 
     def expects_ticks(self, model: Model) -> bool:
         """Return whether the configuration expects figures that only a search of single ticks gives."""
