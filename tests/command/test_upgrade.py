@@ -10,7 +10,7 @@ from conclave import check, check_upgrade
 from conclave.command.main import main
 from conclave.command.show_upgrade import row_text
 from conclave.loading.corrections import former_defaults
-from conclave.loading.find_model import find_model
+from conclave.loading.find_model import find_model, unload_edited
 from tests.editing import edited
 from tests.page_reader import TOP
 
@@ -122,6 +122,7 @@ IGNORES_CUT_OFF = """
 
 def seats(new="    pass\n", text=SEAT):
     Path("seat.py").write_text(edited(text, "    pass\n", new))
+    unload_edited()
     return "seat.py:Old", "seat.py:New"
 
 

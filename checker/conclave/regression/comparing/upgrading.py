@@ -127,7 +127,9 @@ class UpgradeCheck:
         self._check = check
         self._known: dict[object, Run] = {}
         self._failed: _Question | None = None
-        self._widest = _Question("upgrade and rollback", releases, {"rollbacks": 1, **shared}, tuple(properties))
+        self._widest = _Question(
+            "upgrade and rollback", releases, {**shared, "rollbacks": shared.get("rollbacks", 1)}, tuple(properties)
+        )
         self._model = self._mixed(self._widest)
         self.result = UpgradeResult()
 
