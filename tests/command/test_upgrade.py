@@ -220,3 +220,7 @@ def test_earlier_files_of_client_go_keep_the_own_lease():
     mix = find_model("client-go -> client-go")
     assert former_defaults(mix, {}, "0.16.0") == {"own_lease_in_old": True, "own_lease": True}
     assert former_defaults(mix, {}, "0.17.0") == former_defaults(find_model("client-go"), {}, "0.16.0") == {}
+
+
+def test_a_message_with_an_instant_can_be_mixed():
+    assert "upgrade" in {rule.name for rule in find_model("read-lease -> read-lease")().rules}
