@@ -64,7 +64,8 @@ class ClientGo(Election, survives="party_cuts=1 drift_rate=1%"):
         ): "",
         (
             "a release has one set of settings",
-            "the settings of the nodes differ only during an upgrade, which conclave upgrade checks",
+            "the settings of the nodes differ only during an upgrade, in which a candidate waits for the holder's "
+            "lease, or with own_lease for its own",
         ): "",
     }
     __unsafe_delays__ = ("response", "demotion")
