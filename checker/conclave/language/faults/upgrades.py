@@ -46,7 +46,7 @@ def starts_in_rollout(values: Mapping[str, Any], versions: int) -> int:
     return int(rollbacks + (upgrades if values["upgrades"] == UNLIMITED else min(upgrades, values["upgrades"])))
 
 
-def version_of(m: Any, i: int) -> str:
+def version_of(m: Any, i: int) -> Release:
     """Return the version that a node runs in a rolling upgrade: ``"old"``, ``"second"`` and so on, or ``"new"``.
 
     m: the model. If it is checked alone, all nodes are ``"new"``.
@@ -60,7 +60,7 @@ def version_of(m: Any, i: int) -> str:
     """
     for release in releases_in(m)[:-1]:
         if m.installed[i] == release:
-            return release
+            return release  # type: ignore[return-value]
     return "new"
 
 
