@@ -91,7 +91,7 @@ def test_a_mistake_says_what_it_violates_and_where_it_was_made(sections: dict[st
 def test_the_table_has_the_own_parameters_with_their_units(sections: dict[str, dict[str, str]]) -> None:
     rows = dict(re.findall(r"^\| `(.*?)` \| (.*)", sections["client-go"]["Parameters"], re.M))
     assert list(rows) == ["lease=15000", "deadline=10000", "retry=2000", "response=0", "demotion=0", "own_lease=false"]
-    assert all("(in ms, " in meaning for meaning in rows.values())
+    assert [name for name, meaning in rows.items() if "(in ms, " not in meaning] == ["own_lease=false"]
     assert "| `session_timeout=" in sections["latch"]["Parameters"]
 
 
