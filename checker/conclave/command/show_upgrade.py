@@ -21,15 +21,22 @@ from conclave.semantics.traces.trace_text import join_with_and
 
 _WIDTH = len("second alone, with restarts")
 
+type Finding = tuple[str, Outcome, str]
+"""A mark, the outcome that gives it its color, and the words beside it."""
+
 
 def row_text(row: UpgradeRow) -> str:
-    sign, outcome, words = _summary(row)
-    words = "the same run" if row.is_repeated else words
-    words += f" ({' '.join(row.declared)})" if row.declared else ""
+    sign, outcome, words = finding_of_row(row)
     return wrap_text(words, f"  {colorize(sign, outcome)} {row.title:<{_WIDTH}}  ", _WIDTH + 6)
 
 
-def _summary(row: UpgradeRow) -> tuple[str, Outcome, str]:
+def finding_of_row(row: UpgradeRow) -> Finding:
+    sign, outcome, words = _summary(row)
+    words = "the same run" if row.is_repeated else words
+    return sign, outcome, f"{words} ({' '.join(row.declared)})" if row.declared else words
+
+
+def _summary(row: UpgradeRow) -> Finding:
     """Return the mark of the worst verdict, and its words."""
     result = row.result
     verdicts = shown_verdicts(result)
@@ -89,19 +96,21 @@ def ending_text(
 
 
 def rollouts_text(rows: Sequence[UpgradeRow]) -> str:
-    def line(row: UpgradeRow) -> str:
-        sign, outcome, _ = _summary(row)
-        answer = {Outcome.HOLDS: "holds", Outcome.UNKNOWN: "is unknown"}.get(outcome, "still fails")
-        finding = f"it {answer}{f' for {join_with_and(row.only)}' if row.only and row.holds else ''}"
-        if sign == VACUOUS_SIGN:
-            finding = NO_UPGRADE
-        elif [*row.result.violated] == [NO_STUCK_ROLLOUT]:
-            finding = "the rollout can get stuck"
-        parameters = " ".join([f"rollout={Rollout(row.title).name.lower()}", *(() if row.holds else row.declared)])
-        place = f', in the row "{row.deciding_row}"' if row.deciding_row and not row.holds else ""
-        return f"{colorize(sign, outcome)} {finding} {row.title} ({parameters}){place}"
+    findings = map(finding_of_rollout, rows)
+    return labeled("tried", *(f"{colorize(sign, outcome)} {words}" for sign, outcome, words in findings))
 
-    return labeled("tried", *map(line, rows))
+
+def finding_of_rollout(row: UpgradeRow) -> Finding:
+    sign, outcome, _ = _summary(row)
+    answer = {Outcome.HOLDS: "holds", Outcome.UNKNOWN: "is unknown"}.get(outcome, "still fails")
+    finding = f"it {answer}{f' for {join_with_and(row.only)}' if row.only and row.holds else ''}"
+    if sign == VACUOUS_SIGN:
+        finding = NO_UPGRADE
+    elif [*row.result.violated] == [NO_STUCK_ROLLOUT]:
+        finding = "the rollout can get stuck"
+    parameters = " ".join([f"rollout={Rollout(row.title).name.lower()}", *(() if row.holds else row.declared)])
+    place = f', in the row "{row.deciding_row}"' if row.deciding_row and not row.holds else ""
+    return sign, outcome, f"{finding} {row.title} ({parameters}){place}"
 
 
 def upgrade_as_dict(result: UpgradeResult) -> dict[str, Any]:

@@ -8,7 +8,7 @@ from collections.abc import Hashable
 from typing import Any, NamedTuple
 
 from conclave.base.errors import Disabled
-from conclave.language.classes.model_state import sent_messages
+from conclave.language.classes.model_state import current_state, sent_messages
 from conclave.language.data.types import Plain
 from conclave.language.model import Model, State
 from conclave.language.steps import Message, Step
@@ -58,7 +58,7 @@ class RememberingInterpreter(Interpreter):
 
     def _load(self, state: State) -> None:
         super()._load(state)
-        self._accesses = vars(self.model)["_state"] = _Accesses(self.model._state)
+        self._accesses = vars(self.model)["_state"] = _Accesses(current_state(self.model))
         self._accesses.names = {}
 
     def _attempt(self, state: State, step: Step, code: Instrumentation) -> _Problems:
@@ -71,13 +71,13 @@ class RememberingInterpreter(Interpreter):
             known = known.children.get(state[known.place])
         if known is not None:
             model.load(state)
-            model._state.update(known.values)
+            current_state(model).update(known.values)
             sent_messages(model)[:] = known.sent
             return known.problems
 
         problems = super()._attempt(state, step, code)
         has_error = any(problem is not None and not isinstance(problem, Disabled) for problem in problems)
-        if not has_error and model._state is self._accesses:  # else the step has loaded another state
+        if not has_error and current_state(model) is self._accesses:  # else the step has loaded another state
             values = {name: self._accesses.get(name) for name in self._accesses.names}
             self._remember(key, state, _Effect(problems, values, tuple(sent_messages(model))))
         return problems
