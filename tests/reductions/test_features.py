@@ -21,6 +21,7 @@ LEFT_OUT = {
     "a part of Election": {"Crashes", "Clocks", "FailureDetector", "UnreliableLinks"},
     "no search reads it": {"lemma", "measure", "ever", "counted", "has_ended", "left_out", "LeftOut", "Formula"},
     "the tests of actors have it": {"Party(actor=)"},
+    "versions.py has it, for the corpus": {"as_node", "version_of"},
     "it only refuses parameters": {"check_parameters", "check_environment"},
     "no model calls it": {
         *("assign", "dump", "load", "in_no_state", "initial_states", "is_initial", "may_start", "read_domain"),

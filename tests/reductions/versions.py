@@ -2,7 +2,7 @@
 
 from enum import Enum
 
-from conclave import Election, Map, Network, Optional, Range, Var, receive, rule, when
+from conclave import Election, Map, Network, Optional, Range, Var, as_node, receive, rule, version_of, when
 
 Node = Election.Node
 
@@ -53,14 +53,14 @@ class New(Election):
 
     @rule(i=Node)
     def confirm(self, i):
-        when(self.has_consent[i] and self.rank[i] == 2)
+        when(self.has_consent[i] and self.rank[i] >= as_node(self, 1 - i).top_rank())
         self.rank[i] = 1
 
     @receive(net)
     def on_message(self, i, sender, message):
         if message == Kind.CLAIM:
             self.net.send(i, sender, Kind.CONSENT)
-        else:
+        elif version_of(self, sender) == "new":
             self.has_consent[i] = True
 
     def top_rank(self):
