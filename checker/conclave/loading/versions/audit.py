@@ -8,7 +8,7 @@ or the answer to ``version_of`` and ``as_node``.
 
 from collections.abc import Callable, Sequence
 from dataclasses import replace
-from functools import partial
+from functools import cache, partial
 from typing import Any, NoReturn
 
 from conclave.base.errors import Disabled, InternalError
@@ -31,6 +31,7 @@ _THEN_EVERY = 50
 """So many steps of each rule are compared, and then every so many. That costs a long check about a tenth."""
 
 _ALONE = "__conclave_alone__"
+_COMPARED = "__conclave_compared__"
 
 
 class _Unknown(BaseException):
@@ -76,29 +77,34 @@ class VersionAudit:
     def __init__(self, mix: Any) -> None:
         self._mix = mix
         self._counts: dict[str, int] = {}
-        self._last: State | None = None
+        self._compared: set[int] = vars(mix).setdefault(_COMPARED, set())
+        self._bound_rules = cache(Version.bound_rules)
 
     def compare(self, state: State, rule: Rule, step: Step) -> None:
         """Raise ``InternalError`` if the step, or a hook in this state, does something else than its version's own."""
         mix = self._mix
         merge = mix.__merge__
-        if state is not self._last and self._is_due(""):
+        if self._is_due("", hash(state)):
             for hook in merge.hooks:
                 is_of_party = hook.endswith("_party")
                 for process in (mix.party_type or ()) if is_of_party else mix.Node:
                     arguments = [process, *[(process + 1) % len(mix.Node)] * (hook == "suspects")]
                     self._compare_call(state, getattr(type(mix), hook), hook, process, arguments, None)
-        self._last = state
+            self._compared.add(hash(state))
 
-        if rule.method in merge.steps and self._is_due(rule.name):
+        if rule.method in merge.steps and self._is_due(rule.name, hash((state, step))):
             version, name = merge.steps[rule.method]
             subject = version.subject(name)
             process = None if subject is None else step.arguments[subject].value
             release = version.release if process is None else self._release_of(state, process)
             if rule.release in ("", release):
                 self._compare_call(state, rule.function, name, process, step.arguments, release)
+            self._compared.add(hash((state, step)))
 
-    def _is_due(self, key: str) -> bool:
+    def _is_due(self, key: str, case: int) -> bool:
+        """Shrinking and explaining repeat a run many times, so a case counts only until it has been compared."""
+        if case in self._compared:
+            return False
         count = self._counts[key] = self._counts.get(key, 0) + 1
         return count <= _FIRST_STEPS or count % _THEN_EVERY == 0
 
@@ -145,7 +151,7 @@ class VersionAudit:
         return getattr(type(alone), hook)(alone, process, *arguments)
 
     def _own_arguments(self, alone: Any, version: Version, name: str, arguments: Sequence[Any]) -> list[Any]:
-        rule = version.bound_rules(alone)[name]
+        rule = self._bound_rules(version, alone)[name]
         types = [parameter.type for parameter in rule.parameters]
         if rule.network is not None:
             links = alone.networks[rule.network]

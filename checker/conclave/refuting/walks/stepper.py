@@ -148,6 +148,7 @@ class MeteredInterpreter(Interpreter):
     def __init__(self, model: Model, work: Work) -> None:
         super().__init__(model)
         self._work = work
+        self._versions = None  # a walk proves nothing, and the replay of its run has the audit
 
     def obstacle(self, state: State, step: Step) -> Exception | None:
         check_deadlines()
