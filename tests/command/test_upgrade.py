@@ -46,7 +46,8 @@ def test_a_safe_upgrade_has_the_status_0_and_a_failover(capsys, tmp_path):
 def test_the_deadlock_of_prevote_needs_no_spread(capsys):
     question = ["prevote.py", "--new", "prevote=true", "n=3", "logs=2", "rollout=any_order", "--property", "recovery"]
     assert main(["upgrade", *question, "--json"]) == 1
-    assert [row["mark"] for row in json.loads(capsys.readouterr().out)["rows"]] == ["✓", "✓", "✗", "✗"]
+    # Alone, each version has the restarts of the whole rollout, so a node that is down falls behind beyond the spread.
+    assert [row["mark"] for row in json.loads(capsys.readouterr().out)["rows"]] == ["◐", "◐", "✗", "✗"]
 
 
 @pytest.mark.parametrize(

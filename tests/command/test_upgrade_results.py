@@ -3,6 +3,7 @@
 import json
 import re
 import subprocess
+from html import unescape
 from pathlib import Path
 
 import pytest
@@ -167,7 +168,7 @@ def test_the_page_has_the_rows_and_the_rollouts_of_the_terminal(capsys):
     assert main(["upgrade", "old.py", "new.py", "n=2", "--threads", "1", "--report", "page.html"]) == 1
     text = " ".join(capsys.readouterr().out.split())
     overview = Path("page.html").read_text().partition('<div class="head">')[2].partition("</div>")[0]
-    rows = [" ".join(re.sub("<[^>]*>", "", row).split()) for row in re.findall("<li>.*?</li>", overview)]
+    rows = [" ".join(unescape(re.sub("<[^>]*>", "", row)).split()) for row in re.findall("<li>.*?</li>", overview)]
     assert len(rows) == 7 and all(row.replace("tried ", "") in text for row in rows)
     assert re.findall(r'"release-name"[^>]*>(\w+)<', Path("page.html").read_text())[:4] == ["old", "old", "new", "old"]
 
