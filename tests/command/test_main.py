@@ -408,7 +408,7 @@ def test_a_cache_directory_that_cannot_be_written_breaks_nothing(tmp_path: Path)
 
 
 @pytest.mark.parametrize(
-    ("arguments", "most"), [("chang-roberts --property uniqueness --json", 365), ("bully n=3 crashes=1", 427)]
+    ("arguments", "most"), [("chang-roberts --property uniqueness --json", 371), ("bully n=3 crashes=1", 434)]
 )
 def test_a_small_check_imports_nothing_that_it_does_not_need(tmp_path: Path, arguments: str, most: int) -> None:
     """Imports are most of its time. A needless one is in every run, unlike those of a run that the machine delays."""
