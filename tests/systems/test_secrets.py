@@ -124,7 +124,8 @@ def test_no_output_has_a_secret_and_the_run_replays_elsewhere(write, tmp_path, c
     outputs = {path.name: path.read_text() for path in tmp_path.glob("out.*")}
     assert len(outputs) == 3
     outputs["terminal"] = "".join(capsys.readouterr())
-    assert "<$CLUSTER>" in outputs["terminal"] or "***" in outputs["terminal"] + outputs["out.itf.json"]
+    name = "<$credential_txt>" if kind == "http" else "<$CLUSTER>"
+    assert name in outputs["terminal"] or "***" in outputs["terminal"] + outputs["out.itf.json"]
     for name, text in outputs.items():
         pieces = (SECRET[:7], SECRET[::-1][:14])
         assert not [(name, text[max(at - 80, 0) : at + 30]) for at in map(text.find, pieces) if at >= 0]
