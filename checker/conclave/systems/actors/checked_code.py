@@ -6,7 +6,7 @@ import logging
 import os
 import sys
 from contextlib import suppress
-from functools import partial
+from functools import cache, partial
 from types import CodeType, FrameType, ModuleType
 from typing import Any
 
@@ -20,6 +20,7 @@ _FILES = (io.FileIO, io.BufferedWriter, io.BufferedRandom, io.TextIOWrapper)
 _WRITES = (os.write, os.writev, os.pwrite, os.ftruncate)
 
 
+@cache
 def is_users(file: object) -> bool:
     return isinstance(file, str) and not file.startswith((*LIBRARY_DIRS, "<")) and not is_checker_file(file)
 

@@ -4,11 +4,12 @@ from collections.abc import Callable, Iterator, Mapping
 from types import CoroutineType, FrameType
 from typing import Any
 
+from conclave.systems.actors.checked_code import is_users
 from conclave.systems.actors.frames import variables_of
 from conclave.systems.programs.collector import known_tasks
 from conclave.systems.programs.identity.fingerprint import EVERY_LOCAL, LOCAL, live_variables
 from conclave.systems.programs.library_globals import is_installed
-from conclave.systems.programs.machine.scheduler import frames_of, is_users
+from conclave.systems.programs.machine.scheduler import frames_of
 
 
 class Locals(Mapping[str, Any]):

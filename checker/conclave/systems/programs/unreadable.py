@@ -6,9 +6,9 @@ from collections.abc import Iterable, Iterator
 from typing import Any
 
 from conclave.base.errors import Position
+from conclave.systems.actors.checked_code import is_users
 from conclave.systems.actors.frames import UnreadableState
 from conclave.systems.programs.identity.fingerprint import Fingerprint
-from conclave.systems.programs.machine.scheduler import is_users
 from conclave.systems.programs.process import ProgramProcess
 
 

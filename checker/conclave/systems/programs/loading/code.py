@@ -13,9 +13,9 @@ from conclave.base import syntax
 from conclave.base.cache import cache_directory, read_cached, write_cached
 from conclave.language.diagnostics.source_positions import LIBRARY_DIRS
 from conclave.systems.actors import rewriting, set_reads
+from conclave.systems.actors.checked_code import is_users
 from conclave.systems.actors.rewriting import HELD, HIDDEN
 from conclave.systems.programs.machine import arithmetic, finalizers, observed
-from conclave.systems.programs.machine.scheduler import is_users
 
 _IDLE_TIMERS = ("kubernetes/config/incluster_config.py",)
 """Modules whose durations do not lengthen the runs. This one reads a token again each minute, which never changes."""

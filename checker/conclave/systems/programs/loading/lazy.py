@@ -15,8 +15,9 @@ from typing import Any
 
 from conclave.base.lazy_imports import is_placeholder
 from conclave.language.diagnostics.import_draws import is_stdlib
+from conclave.systems.actors.checked_code import is_users
 from conclave.systems.actors.rewriting import HIDDEN
-from conclave.systems.programs.machine.scheduler import current, is_users, refuse
+from conclave.systems.programs.machine.scheduler import current, refuse
 
 _DECLARATION = compile("__lazy_import__(label, {'__builtins__': hooks})", "<lazy import>", "eval")
 """Python makes placeholders only at the top level of a module."""

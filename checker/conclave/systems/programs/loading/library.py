@@ -17,6 +17,7 @@ from typing import Any
 
 from conclave.base.annotations import ANNOTATION_READERS
 from conclave.language.diagnostics.import_draws import is_stdlib
+from conclave.systems.actors.checked_code import is_users
 from conclave.systems.actors.observed_sets import unobserved
 from conclave.systems.actors.rewriting import HIDDEN
 from conclave.systems.programs import departures
@@ -39,7 +40,6 @@ from conclave.systems.programs.machine.polling import SELECT, adjust_selectors
 from conclave.systems.programs.machine.scheduler import (
     Machine,
     current,
-    is_users,
     note_swallowed,
     of_process,
     quiet,

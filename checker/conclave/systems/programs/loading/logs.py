@@ -4,8 +4,9 @@ import sys
 from collections.abc import Iterator
 from typing import Any
 
+from conclave.systems.actors.checked_code import is_users
 from conclave.systems.programs import departures
-from conclave.systems.programs.machine.scheduler import current, is_users, quiet, shown
+from conclave.systems.programs.machine.scheduler import current, quiet, shown
 
 _RECORD = """args asctime created exc_info exc_text filename funcName levelname levelno lineno message module msecs msg
 name pathname process processName relativeCreated stack_info thread threadName"""

@@ -12,6 +12,7 @@ import sys
 from collections.abc import Iterator, Sequence
 from typing import Any
 
+from conclave.systems.actors.checked_code import is_users
 from conclave.systems.programs import departures
 from conclave.systems.programs.machine.descriptors import (
     Naming,
@@ -26,7 +27,7 @@ from conclave.systems.programs.machine.descriptors import (
 )
 from conclave.systems.programs.machine.file_system import INODES, TIMES
 from conclave.systems.programs.machine.orders import choose_order
-from conclave.systems.programs.machine.scheduler import Phrase, caller, current, frames_of, is_users
+from conclave.systems.programs.machine.scheduler import Phrase, caller, current, frames_of
 from conclave.systems.programs.machine.volume import Status
 
 USER = 1

@@ -12,6 +12,7 @@ from functools import cache
 from typing import Any, NoReturn
 
 from conclave.base.errors import Position
+from conclave.systems.actors.checked_code import is_users
 from conclave.systems.programs import departures
 from conclave.systems.programs.machine.descriptors import (
     STANDARD_STREAMS,
@@ -33,7 +34,7 @@ from conclave.systems.programs.machine.descriptors import (
 )
 from conclave.systems.programs.machine.file_status import USER, DirEntry, Scan, StatResult, status_of, status_of_open
 from conclave.systems.programs.machine.file_system import TIMES
-from conclave.systems.programs.machine.scheduler import caller, current, is_users, may_preempt, of_process, refuse
+from conclave.systems.programs.machine.scheduler import caller, current, may_preempt, of_process, refuse
 from conclave.systems.programs.machine.signals import run_handlers
 from conclave.systems.programs.machine.volume import O_PATH, Unread
 from conclave.systems.programs.machine.volume import os_error as os_error

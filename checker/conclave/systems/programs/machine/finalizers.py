@@ -9,9 +9,10 @@ import weakref
 from collections.abc import Iterator
 from typing import Any
 
+from conclave.systems.actors.checked_code import is_users
 from conclave.systems.actors.rewriting import HIDDEN
 from conclave.systems.programs import departures
-from conclave.systems.programs.machine.scheduler import Machine, current, is_alive, is_users
+from conclave.systems.programs.machine.scheduler import Machine, current, is_alive
 
 DISABLED = "the garbage collector is disabled"
 """A trait of a process."""

@@ -29,7 +29,8 @@ from greenlet import GreenletExit, getcurrent, greenlet
 from greenlet import error as GreenletError
 
 from conclave.base.errors import ModelMistake, Position
-from conclave.language.diagnostics.source_positions import LIBRARY_DIRS, is_checker_file
+from conclave.language.diagnostics.source_positions import is_checker_file
+from conclave.systems.actors.checked_code import is_users
 from conclave.systems.actors.rewriting import HIDDEN
 from conclave.systems.actors.sandbox import StepAborted
 from conclave.systems.programs import departures
@@ -581,11 +582,6 @@ def is_suspendable(innermost: FrameType) -> bool:
 
 
 _is_machines = cache(is_checker_file)
-
-
-@cache
-def is_users(file: str) -> bool:
-    return not file.startswith((*LIBRARY_DIRS, "<")) and not is_checker_file(file)
 
 
 def position_in(frames: Sequence[FrameType]) -> Position | None:

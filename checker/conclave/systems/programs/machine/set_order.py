@@ -10,9 +10,10 @@ from types import FrameType
 from typing import Any
 
 from conclave.language.diagnostics.import_draws import is_stdlib
+from conclave.systems.actors.checked_code import is_users
 from conclave.systems.actors.rewriting import HIDDEN
 from conclave.systems.programs import departures
-from conclave.systems.programs.machine.scheduler import Draw, Impure, Machine, frames_of, is_users
+from conclave.systems.programs.machine.scheduler import Draw, Impure, Machine, frames_of
 
 _ALL_ORDERS = 4
 """Up to this many members, each order is tried."""

@@ -7,15 +7,12 @@ from typing import Any
 
 from conclave.base.errors import ModelMistake, Position
 from conclave.base.lazy_imports import is_placeholder
+from conclave.systems.actors.checked_code import is_users
 from conclave.systems.actors.formatting import has_type
 from conclave.systems.actors.rewriting import HIDDEN
 from conclave.systems.programs.collector import known_tasks
 from conclave.systems.programs.identity.fingerprint import live_variables
-from conclave.systems.programs.machine.scheduler import (
-    frames_of,
-    is_users,
-    position_in,
-)
+from conclave.systems.programs.machine.scheduler import frames_of, position_in
 from conclave.systems.programs.runtime.guest import GuestProcess
 from conclave.systems.programs.runtime.state_digest import StateDigester
 

@@ -8,11 +8,9 @@ from typing import Any
 
 from conclave.base.errors import ModelMistake
 from conclave.language.diagnostics.source_positions import class_position
+from conclave.systems.actors.checked_code import is_users
 from conclave.systems.programs.machine import pids, signals
 from conclave.systems.programs.machine.file_system import home_of
-from conclave.systems.programs.machine.scheduler import (
-    is_users,
-)
 from conclave.systems.programs.runtime import sigterm
 from conclave.systems.programs.runtime.exits import Exit
 from conclave.systems.programs.runtime.guest import GuestProcess

@@ -7,11 +7,12 @@ from types import FrameType, FunctionType, MethodType
 from typing import Any
 
 from conclave.base.errors import Position
+from conclave.systems.actors.checked_code import is_users
 from conclave.systems.actors.formatting import has_type
 from conclave.systems.actors.frames import variables_of
 from conclave.systems.programs.collector import known_tasks
 from conclave.systems.programs.local_variables import awaited_frames
-from conclave.systems.programs.machine.scheduler import frames_of, is_users
+from conclave.systems.programs.machine.scheduler import frames_of
 from conclave.systems.programs.process import ProgramProcess
 
 _EVENT_LOOP = "BaseEventLoop._run_once"

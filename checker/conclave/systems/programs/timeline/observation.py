@@ -17,6 +17,7 @@ from conclave.base.errors import Position
 from conclave.base.masking import masked
 from conclave.language.diagnostics.source_positions import is_checker_file
 from conclave.language.tables import ROW_LOCK
+from conclave.systems.actors.checked_code import is_users
 from conclave.systems.actors.formatting import flatten, format_state
 from conclave.systems.actors.local import Behavior, LocalState
 from conclave.systems.actors.process import CheckedProcess, EventKind
@@ -25,7 +26,7 @@ from conclave.systems.actors.sandbox import StepAborted, capture_output
 from conclave.systems.programs.formatting import format_files, format_option
 from conclave.systems.programs.machine.clock import UPTIME
 from conclave.systems.programs.machine.packets import Segment
-from conclave.systems.programs.machine.scheduler import Draw, Machine, Phrase, Unshown, is_users, position_in
+from conclave.systems.programs.machine.scheduler import Draw, Machine, Phrase, Unshown, position_in
 from conclave.systems.programs.machine.traits import uptime_offset
 from conclave.systems.programs.process import ProgramProcess
 from conclave.systems.programs.timeline.calling_line import calling_line
