@@ -10,8 +10,9 @@ from conclave.command.show_scope import notes_text, scope_text
 from conclave.command.show_verdicts import shown_verdicts
 from conclave.command.terminal import colorize, labeled, wrap_text
 from conclave.command.verdict_meanings import meaning_of_proof, meaning_of_violation
+from conclave.explaining.node_versions import release_of
 from conclave.language.faults.rollouts import NO_STUCK_ROLLOUT, NO_UPGRADE
-from conclave.language.faults.upgrades import Rollout
+from conclave.language.faults.upgrades import Rollout, Upgrades
 from conclave.regression.comparing.upgrading import UpgradeResult, UpgradeRow
 from conclave.semantics.results.cutoffs import describe_cutoffs
 from conclave.semantics.results.outage import WITHOUT_TIES
@@ -62,10 +63,10 @@ def _summary(row: UpgradeRow) -> Finding:
 def _releases(violation: Verdict) -> str:
     """Return what the nodes run at the end of a counterexample, such as "; node 0 is new, node 1 old"."""
     trace = violation.trace
-    if trace is None or "installed" not in trace.model.variables or not hasattr(trace.model, "__neighbors__"):
+    if trace is None or not isinstance(trace.model, Upgrades):
         return ""
-    installed = trace.states[-1][[*trace.model.variables].index("installed")]
-    return "; " + ", ".join(f"node {i} {'' if i else 'is '}{release}" for i, release in enumerate(installed))
+    releases = (release_of(trace.model, trace.states[-1], i) for i in trace.model.Node)
+    return "; " + ", ".join(f"node {i} {'' if i else 'is '}{release}" for i, release in enumerate(releases))
 
 
 def ending_text(

@@ -26,7 +26,7 @@ SHIPPED_DIRS = tuple(f"{_PACKAGE}{name}{os.sep}" for name in ("models", "specs")
 
 _SPECS_DIR = f"{_PACKAGE}specs{os.sep}"
 _PROOFS_DIR = f"{_SPECS_DIR}proofs{os.sep}"
-_FAULT_MODULES: tuple[str, ...] = (
+_FAULT_MODULES = (
     "crashes",
     "clocks",
     "detector",
@@ -34,8 +34,9 @@ _FAULT_MODULES: tuple[str, ...] = (
     "named_links",
     "party_crashes",
     "party_cuts",
+    "upgrades",
+    "upgrade_steps",
 )
-_FAULT_MODULES += ("upgrades", "upgrade_steps")
 _ENVIRONMENT_FILES = (
     *(f"{_PACKAGE}language{os.sep}{name}.py" for name in ("partitions", "election", "isolation")),
     *(f"{_PACKAGE}language{os.sep}faults{os.sep}{name}.py" for name in _FAULT_MODULES),

@@ -1,9 +1,9 @@
 """Holds the steps and hooks of a mixed cluster against each version's own class, bound alone.
 
-The interpreter calls this for the steps that it takes, and so for the states that the audit of any engine samples, and
-for each run that is replayed. The comparison knows nothing of views or seen types: it copies the state by the names of
-variables, fields and members. It skips what a version alone cannot have, such as a member that it lacks,
-or the answer to ``version_of`` and ``as_node``.
+The interpreter calls this for its steps, and so for the states that the audit of any engine samples, and for each run
+that is replayed. The walks that look for a counterexample do not. The comparison knows nothing of views or seen types:
+it copies the state by the names of variables, fields and members. It skips what a version alone cannot have, such as a
+member that it lacks, or the answer to ``version_of`` and ``as_node``.
 """
 
 from collections.abc import Callable, Sequence
@@ -28,7 +28,7 @@ from conclave.loading.versions.version import Version
 
 _FIRST_STEPS = 300
 _THEN_EVERY = 50
-"""So many steps of each rule are compared, and then every so many. That costs a long check about a tenth."""
+"""So many steps of each rule are compared, and then every so many."""
 
 _ALONE = "__conclave_alone__"
 _COMPARED = "__conclave_compared__"
@@ -84,22 +84,23 @@ class VersionAudit:
         """Raise ``InternalError`` if the step, or a hook in this state, does something else than its version's own."""
         mix = self._mix
         merge = mix.__merge__
-        if self._is_due("", hash(state)):
+        state_key = hash(state)
+        if self._is_due("", state_key):
             for hook in merge.hooks:
                 is_of_party = hook.endswith("_party")
                 for process in (mix.party_type or ()) if is_of_party else mix.Node:
                     arguments = [process, *[(process + 1) % len(mix.Node)] * (hook == "suspects")]
                     self._compare_call(state, getattr(type(mix), hook), hook, process, arguments, None)
-            self._compared.add(hash(state))
+            self._compared.add(state_key)
 
-        if rule.method in merge.steps and self._is_due(rule.name, hash((state, step))):
+        if rule.method in merge.steps and self._is_due(rule.name, step_key := hash((state_key, step))):
             version, name = merge.steps[rule.method]
             subject = version.subject(name)
             process = None if subject is None else step.arguments[subject].value
             release = version.release if process is None else self._release_of(state, process)
             if rule.release in ("", release):
                 self._compare_call(state, rule.function, name, process, step.arguments, release)
-            self._compared.add(hash((state, step)))
+            self._compared.add(step_key)
 
     def _is_due(self, key: str, case: int) -> bool:
         """Shrinking and explaining repeat a run many times, so a case counts only until it has been compared."""

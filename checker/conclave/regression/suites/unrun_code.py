@@ -43,7 +43,7 @@ def _idle_hooks(model: Model) -> Iterator[Line]:
         return
     for hook, (step, budget) in _HOOKS.items():
         function = vars(cls).get(hook)
-        is_off = model.parameters.get(budget) == 0 and not isinstance(model, Upgrades)
+        is_off = model.parameters.get(budget) == 0
         if isinstance(function, FunctionType) and is_off and _is_left_to_environment(cls, hook, step):
             code = function.__code__
             yield from ((code.co_filename, line) for *_, line in code.co_lines() if line and line > code.co_firstlineno)
