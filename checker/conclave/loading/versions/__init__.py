@@ -2,8 +2,8 @@
 
 ``old_tree.py`` unpacks a revision, and loads a model from it. ``git.py`` runs Git.
 
-A *rolling upgrade* is an ordinary model with the name ``OLD -> NEW``, which ``names.py`` loads. So every command and
-every engine checks it; no engine knows of versions. Each version is loaded as it is alone, and nothing edits it.
+A *rolling upgrade* is an ordinary model with the name ``OLD -> NEW``, which ``names.py`` loads. So every command
+checks it, with any engine but ``every-n``. Each version is loaded as it is alone, and nothing edits it.
 
 * ``merging.py`` derives the class of this *mix*. ``Upgrades`` (``language/faults/upgrades.py``) gives it the version of
   each node, and the steps that stop and start a node. Its rules and hooks (``language/faults/upgrade_steps.py``) look
@@ -15,5 +15,5 @@ every engine checks it; no engine knows of versions. Each version is loaded as i
 * The mix runs only one version of the environment, and of a rule without a node. ``sameness.py`` requires that these
   mean the same in all.
 * ``dropping.py`` finds the messages that a version can never take.
-* ``audit.py`` compares the steps that the interpreter takes with those of each class alone.
+* ``audit.py`` compares a sample of the steps that the interpreter takes with those of each class alone.
 """
