@@ -14,6 +14,7 @@ from conclave import check
 from conclave.base.errors import ModelMistake
 from conclave.command.main import main
 from conclave.loading.find_model import find_model
+from conclave.systems.actors import checked_code
 from conclave.systems.actors.import_guard import importing_for_real
 from tests.systems.actors.written_actors import imported_by_user, line_of, refusal
 
@@ -188,6 +189,13 @@ def test_the_user_still_runs_the_checked_code_for_real(real, monkeypatch):
     module.PidFile(None)
     assert not real.exists()
     real.write_text("real")
+
+
+def test_the_checked_code_of_a_test_is_not_the_whole_session(monkeypatch):
+    monkeypatch.setattr(checked_code, "CHECKED_FILES", files := set())
+    checked_code.CheckedCode().add(globals())
+    assert {os.path.basename(file) for file in files} >= {"test_guard_lifetime.py", "written_actors.py"}
+    assert "conftest.py" not in map(os.path.basename, files)
 
 
 def test_the_code_is_guarded_when_the_checker_shows_an_object(real):

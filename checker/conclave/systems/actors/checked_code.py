@@ -18,6 +18,8 @@ CHECKED_FILES: set[str] = set()
 
 _FILES = (io.FileIO, io.BufferedWriter, io.BufferedRandom, io.TextIOWrapper)
 _WRITES = (os.write, os.writev, os.pwrite, os.ftruncate)
+_OF_IMPORT_SYSTEM = ("__loader__", "__spec__")
+"""The loader of a test leads to pytest's whole session, with all other tests."""
 
 
 @cache
@@ -68,6 +70,7 @@ class CheckedCode:
                 return []
             self._namespaces.add(id(value))
             CHECKED_FILES.add(value["__file__"])
+            return [part for name, part in [*value.items()] if name not in _OF_IMPORT_SYSTEM]
 
         # A logger leads to those of all libraries, and an object of the checker to its own files.
         owner = value if issubclass(cls, type) else cls
