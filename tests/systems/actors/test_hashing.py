@@ -97,8 +97,7 @@ def test_a_step_that_does_not_is_accepted(tmp_path, body):
     assert checked(tmp_path, body).holds
 
 
-def test_a_constant_may_have_an_order_on_which_no_step_depends(tmp_path):
-    log = tmp_path / "log"
-    module = f"ORDER = list(NAMES)\nwith open({str(log)!r}, 'a') as file: file.write('once')"
+def test_a_constant_may_have_an_order_on_which_no_step_depends(tmp_path, capfd):
+    module = "ORDER = list(NAMES)\nprint('imported')"
     assert checked(tmp_path, "self.leader = int('a' in ORDER)", module).holds
-    assert log.read_text() == "once"
+    assert "".join(capfd.readouterr()).count("imported") == 1

@@ -4,8 +4,8 @@ import pytest
 
 from conclave.loading.find_model import find_model
 from conclave.semantics.interpreter.rebinder import Rebinder
+from conclave.systems.actors import checked_code
 from conclave.systems.actors.growth import describe_growth, growth_in, probe_rare_growth
-from conclave.systems.programs.machine import scheduler
 from tests.random_cases import middle
 from tests.systems.programs.program_files import behavior_of, results_of, write_program
 
@@ -137,7 +137,7 @@ def test_a_counter_of_a_library_is_named_and_the_advice_bounds_it(tmp_path, monk
     home.mkdir()
     (home / "locks.py").write_text(LIBRARY.format(change=change))
     monkeypatch.syspath_prepend(home)
-    monkeypatch.setattr(scheduler, "LIBRARY_DIRS", (*scheduler.LIBRARY_DIRS, str(home)))
+    monkeypatch.setattr(checked_code, "LIBRARY_DIRS", (*checked_code.LIBRARY_DIRS, str(home)))
     main = "time.sleep(1); __import__('locks').Retry().wait()"
 
     advice = growth_in(behavior_of(write_program(tmp_path, main), n=1))
