@@ -1,9 +1,13 @@
-"""The last counterexample that a check in the working directory has shown. It lives in Conclave's cache."""
+"""The last counterexample that a check in the working directory has shown. It lives in Conclave's cache.
+
+Each model's own last one is kept, too, for the check after an edit.
+"""
 
 import hashlib
 import json
 import os
 import re
+from collections.abc import Iterable
 from contextlib import suppress
 from pathlib import Path
 
@@ -23,11 +27,13 @@ def keep_last_run(result: Run, verdict: Verdict) -> bool:
     if not has_counterexample(verdict):
         return False
     path = _path()
-    is_new_folder = read_cached(path) is None
+    own_path = _path(result.name)
+    is_new = read_cached(own_path) is None
     with suppress(ConclaveError, ReplayError):
         content = save(result, verdict).text().encode()
-        if is_new_folder:
+        if is_new:
             evict(path.parent, _NAMES, _MAX_BYTES)
+        write_cached(own_path, content)
         if write_cached(path, content) and read_cached(path) == content:
             return True
 
@@ -49,6 +55,21 @@ def read_last_run() -> SavedRun:
     )
 
 
-def _path() -> Path:
-    folder = hashlib.sha256(os.fsencode(Path.cwd())).hexdigest()[:32]
-    return cache_directory() / "last-runs" / folder
+def read_last_failure(model: str, sources: Iterable[Path]) -> SavedRun | None:
+    """Return the last counterexample of a model, if one of its files was saved since. May raise ``OSError``."""
+    path = _path(model)
+    content = read_cached(path)
+    if content is not None and any(source.stat().st_mtime_ns > path.stat().st_mtime_ns for source in sources):
+        with suppress(ValueError):
+            return parse_saved_run(json.loads(content))
+    return None
+
+
+def forget_last_failure(model: str) -> None:
+    if not has_link(path := _path(model)):
+        path.unlink(missing_ok=True)
+
+
+def _path(model: str = "") -> Path:
+    name = os.fsencode(Path.cwd()) + (b"\0" + os.fsencode(model) if model else b"")
+    return cache_directory() / "last-runs" / hashlib.sha256(name).hexdigest()[:32]
