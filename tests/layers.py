@@ -12,7 +12,9 @@ LAYERS = {
     "base": "",
     "language": "",
     "semantics": "frontend interpreter traces results requests transitions compiler native",
-    "engines": "smt search audit liveness bdd confluence zones timed_smt settings every_n probability counterexamples",
+    "engines": (
+        "smt search audit tables liveness bdd confluence zones timed_smt settings every_n probability counterexamples"
+    ),
     "loading": "",
     "deciding": "",
     "refuting": "",

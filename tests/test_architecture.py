@@ -207,8 +207,8 @@ PARTS = {
         "asking timing sizes lifted violations"
     ),
     "checking": (
-        "engine tick_features race_limit settled_start sizing verdicts dispatch quantitative beyond further scopes "
-        "plan agenda drift timed_cluster zone_checkpoint run_engine isolated_failover adapters settings "
+        "engine acceptance tick_features race_limit settled_start sizing verdicts dispatch quantitative beyond further "
+        "scopes plan agenda drift timed_cluster zone_checkpoint run_engine isolated_failover adapters settings "
         "verify_certificate"
     ),
 }

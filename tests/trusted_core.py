@@ -57,7 +57,7 @@ TOOLS = {
 }
 """A proof also trusts the tools that have made it."""
 
-UNTRUSTED = ("refuting/", "diagnosing/", "explaining/", "engines/counterexamples/wording.py")
+UNTRUSTED = ("refuting/", "diagnosing/", "explaining/", "engines/tables/", "engines/counterexamples/wording.py")
 
 
 def part_of(file: str) -> str | None:
@@ -84,7 +84,7 @@ _SIZES = "The search notices an overflow by itself, and a ◐ names each bound t
 _WORDS = "It returns only words."
 
 DOORS = {
-    "refuting/first_runs/first_runs.py": Door("take_first_runs", f"{_RUNS} {_SIZES}"),
+    "refuting/first_runs/first_runs.py": Door("take_first_runs FirstRuns", f"{_RUNS} {_SIZES}"),
     "refuting/walks/look.py": Door("look_beyond has_near_bound report_on_walks start_compiled_runs", _RUNS),
     "refuting/timed/silent_link.py": Door("silent_link start_silent_link", _RUNS),
     "refuting/shared_counterexamples.py": Door("shared_counterexamples refutations", _RUNS),
@@ -94,6 +94,7 @@ DOORS = {
         "weaker_answers",
         "It returns words and evidence for an unknown, and says which scopes are too large to try.",
     ),
+    "refuting/table_runs/table_runs.py": Door("TableRuns Unfit", _REPLAY),
     "refuting/timed/timed_runs.py": Door("TimedRuns", _REPLAY),
     "refuting/saved/replaying.py": Door("replay_saved replay_of_copy", _REPLAY),
     "refuting/saved/saved_run.py": Door("save has_counterexample SavedRun SavedStep TIME", _REPLAY),

@@ -109,9 +109,10 @@ def test_the_unbounded_copy_answers_like_the_bounded_model(seed, monkeypatch):
         first = run_engine(Request(model, threads=1, is_single=True), "auto")
     assert outcomes(first) == outcomes(run_engine(Request(model, threads=1)))
     if seed == 0:
-        asked = [entry.question for entry in log if entry.question != "up to the goal"]  # which joins a slow search
-        assert asked == ["as given", "without bounds", "near ties"]
-        assert log[0].answer == "stopped, since the copy without bounds answers"
+        # "up to the goal" joins a slow search.
+        asked = [entry for entry in log if entry.engine == "explorer" and entry.question != "up to the goal"]
+        assert [entry.question for entry in asked] == ["as given", "without bounds", "near ties"]
+        assert asked[0].answer == "stopped, since the copy without bounds answers"
         assert first.holds and not any(verdict.horizon for verdict in first.verdicts)
 
 

@@ -8,7 +8,7 @@ import pytest
 from conclave import Fifo, Model, rule, when
 from conclave.base.deadline import Deadline
 from conclave.base.stopwatch import COMPILATION, REDUCTIONS, Lap, recording_activities, seconds_in
-from conclave.checking.agenda.table import RACES, RANDOM_RUNS
+from conclave.checking.agenda.table import RANDOM_RUNS, SOME_UNTIL_GOAL
 from conclave.checking.dispatch import dispatch
 from conclave.checking.run_engine import run_engine
 from conclave.command.show_unknown import unknown_text
@@ -62,7 +62,7 @@ def test_an_unknown_tells_the_answer_for_fewer_nodes_beside_a_closer_one():
     result = all_unknown(request, "explorer", out_of_time(request.deadline))
     answers = WeakerAnswer({"n": 2}, True, ""), WeakerAnswer({"slow_links": 0}, True, "")
     text = unknown_text(result, result.verdicts[0].revise_undecided(weaker=answers), [])
-    assert text.endswith("holds without stalls; holds with n=2")
+    assert text.startswith("unknown, but holds without stalls; holds with n=2\n")
 
 
 def test_each_zone_but_the_first_is_new_by_one_rule():
@@ -84,6 +84,10 @@ def test_an_attempt_with_the_same_steps_waits_for_their_compilation(monkeypatch)
 
     monkeypatch.setattr(Runner, "launch", lambda _, task: launched.append(task._entry.question))
     monkeypatch.setattr("conclave.checking.run_engine.dispatch", ask)
-    with only(RANDOM_RUNS, RACES), Runner(request, clock=lambda: 20.5).in_charge(), suppress(KeyboardInterrupt):
+    with (
+        only(RANDOM_RUNS, SOME_UNTIL_GOAL),
+        Runner(request, clock=lambda: 20.5).in_charge(),
+        suppress(KeyboardInterrupt),
+    ):
         run_engine(request, "auto")
-    assert launched == [RANDOM_RUNS.name, RACES.name]
+    assert launched == [RANDOM_RUNS.name, SOME_UNTIL_GOAL.name]

@@ -1,9 +1,8 @@
-"""``--settled`` on the command line, in Python, in a suite, and beside a search that does not end."""
+"""``--settled`` on the command line, in Python, and in a suite."""
 
 import json
 from inspect import getsource
 from pathlib import Path
-from unittest.mock import patch
 
 import pytest
 
@@ -26,9 +25,6 @@ from conclave import (
 )
 from conclave.base.errors import UsageError
 from conclave.base.thresholds import LOW_THRESHOLDS
-from conclave.checking.agenda.table import SETTLED
-from conclave.checking.dispatch import dispatch
-from conclave.checking.run_engine import run_engine
 from conclave.command.main import main
 from conclave.engines.zones import settled
 from conclave.engines.zones.settled import NOBODY, settled_stretch
@@ -38,7 +34,6 @@ from conclave.refuting.first_runs.first_runs import take_first_runs
 from conclave.refuting.timed.timed_runs import TimedRuns
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Verdict
-from tests.checking.agenda.pacing import only
 from tests.editing import edited
 
 MAIN = ("uniqueness", "termination", "recovery")
@@ -380,39 +375,3 @@ def test_a_suite_refuses_other_engines(tmp_path, capsys) -> None:
 def test_a_grid_begins_there(capsys) -> None:
     assert main(command(HastyStart, "n=2..3", "slow_links=0", "--settled", "--property", "uniqueness")) == 0
     assert "from a settled cluster" in capsys.readouterr().out
-
-
-# Beside the user's question.
-
-
-@pytest.fixture
-def cold_start_is_too_large():
-    def ask(request, engine):
-        if not request.policy.is_settled:
-            raise MemoryError
-        return dispatch(request, engine)
-
-    with (
-        only(SETTLED),
-        patch("conclave.checking.run_engine.dispatch", ask),
-    ):
-        yield
-
-
-@pytest.mark.usefixtures("cold_start_is_too_large")
-def test_an_unknown_has_the_answer_as_evidence(capsys) -> None:
-    assert main(command(Beats, "crashes=1", "slow_links=0")) == 1
-    output = " ".join(capsys.readouterr().out.split())
-    assert "? recovery" in output and output.endswith("Beats crashes=1 slow_links=0 --settled")
-    assert "holds from a settled cluster (longest time without a leader: 560 after the last fault)" in output
-
-
-@pytest.mark.usefixtures("cold_start_is_too_large")
-@pytest.mark.parametrize("threads", [1, 2])
-def test_its_violation_is_real_and_its_proofs_are_not(threads) -> None:
-    request = Request(Beats(n=2, crashes=1), properties=MAIN, threads=threads, is_single=True)
-    result = run_engine(request, "explorer")
-    assert signs(result) == "✗??" and not result.verdict("termination").tried
-    first, second = (trial.as_dict() for trial in result.verdict("recovery").tried)
-    assert first == {"kind": "settled_without_stall", "count": 1, "without_leader": {"time": 560, "exact": True}}
-    assert second["kind"] == "settled"

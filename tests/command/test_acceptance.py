@@ -5,8 +5,8 @@ import sys
 import pytest
 
 from conclave import Election, Map, Model, Optional, Range, Var, rule, when
+from conclave.checking.acceptance import Acceptance
 from conclave.command import acceptance, progress
-from conclave.command.acceptance import Acceptance
 from conclave.command.main import main
 from conclave.semantics.compiler.checks import mistakes_in_source
 from conclave.semantics.requests.progress import Progress

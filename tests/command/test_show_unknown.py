@@ -68,7 +68,7 @@ def command_after(typed: str, result: Run) -> str:
 
 
 def test_the_reason_and_the_strongest_findings_are_said_once() -> None:
-    tried = Trial(TrialKind.RACES_WITHOUT_STALL, 1), Trial(TrialKind.RUNS_WITH_STALL, 500)
+    tried = Trial(TrialKind.RUNS_WITHOUT_FAULT, 900), Trial(TrialKind.RUNS_WITH_STALL, 500)
     result = unknown(weaker=(WITH_TWO_NODES, WITHOUT_STALLS), tried=tried)
     assert lines_of(result) == [
         "? uniqueness unknown: out of time",

@@ -14,6 +14,7 @@ from conclave.loading.find_model import find_model
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.reasons import TimeSpent
 from conclave.semantics.results.weaker import WeakerAnswer
+from tests.language.own_names import define
 
 
 def out_of_time(reason="out of time", n=5):
@@ -34,11 +35,31 @@ def clauses(result, activities, *answers):
     [
         (5, {"compilation": 2.5}, "; 30% went into searches; slow_links=0 asks less"),
         (5, {"compilation": 6}, "; 60% went into compilation; n=4 asks less"),
-        (3, {"waiting for attempts": 4}, "; 40% went into waiting for attempts; slow_links=0 asks less"),
+        (3, {"waiting for attempts": 4}, "; 70% went into searches; slow_links=0 asks less"),
     ],
 )
 def test_the_longest_row_of_the_plan_is_named(n, activities, expected):
     assert clauses(out_of_time(n=n), activities) == expected
+
+
+DRAWS = """
+from conclave import *
+
+class Tickets(Model):
+    ticket = Var(Range({size}))
+
+    @rule(number=Uniform(Range({size})))
+    def draw(self, number):
+        self.ticket = number
+"""
+
+
+@pytest.mark.parametrize(("size", "is_named"), [(16, False), (17, True)])
+def test_a_wide_draw_is_named_first(size, is_named):
+    request = Request(define(DRAWS.format(size=size))["Tickets"]())
+    result = all_unknown(request, "explorer", stop_with_remedy(Cause.TIME, "out of time"))
+    cause = f"; draw draws number from {size} values, and a smaller range asks less"
+    assert clauses(result, {}) == cause * is_named + "; 30% went into searches"
 
 
 def test_nothing_is_said_twice():

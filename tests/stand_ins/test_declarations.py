@@ -31,7 +31,6 @@ DECLARATIONS = {
     "checking.drift.searches._WITHOUT_STALLS": (FEWER, OF_SOME_RUN),
     "deciding.evidence.THE_MODEL": (SAME, EVERYTHING),
     "checking.scopes.easier.SHORTER_STALL": (FEWER, f"{OF_SOME_RUN} PROBABILITY TIES"),
-    "checking.scopes.from_settled.SETTLED_START": (FEWER, f"{OF_SOME_RUN} CTL PROBABILITY TIES"),
     "checking.race_limit.FEW_RACES": (FEWER, f"{OF_SOME_RUN} CTL PROBABILITY TIES"),
     "checking.scopes.any_stall.FOLDED_LINKS": (MORE, OF_ALL_RUNS),
     "refuting.timed.timed_runs.TIMED_RUNS": (FEWER, f"{OF_SOME_RUN} PROBABILITY"),

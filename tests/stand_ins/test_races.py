@@ -36,7 +36,7 @@ def compare(rng, source, runs, races, is_symmetric=False) -> Counter:
 
     result = run_engine(case.request(races=races))
     verdicts = result.verdicts
-    if FEW_RACES.is_exact(result):  # an attempt would answer for all runs
+    if FEW_RACES.is_exact(result):  # the further questions then cover all runs
         covered = runs
     for verdict in verdicts:
         assert not verdict.is_proof or case.claims.get(verdict.property) not in violated, case.describe(verdict)

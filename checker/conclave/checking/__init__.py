@@ -3,11 +3,12 @@
 Start with ``plan.py``, which lists the questions of a check, and ``agenda/table.py``, which lists its attempts.
 ``run_engine.py`` is the entry point, and ``_check_in_steps`` there has the steps in a row. A check goes this way:
 
-1. ``refuting/first_runs/`` takes a few runs by the interpreter, which find plain bugs and the first sizes.
+1. ``refuting/first_runs/`` takes random runs, which find most bugs and the first sizes. If they refute all that is
+   asked, and the compiler accepts the model (``acceptance.py``), the check ends here.
 2. ``dispatch.py`` puts the user's question to an engine (``engine.py``, ``adapters/``), and ``sizing.py`` repeats it
    until the sizes suffice. ``verdicts/`` words its findings, and ``quantitative/`` adds bounds and probabilities.
    ``tick_features.py`` tells an *unknown* why not by zones.
-   If the answer takes long, ``agenda/`` gives turns to attempts, which search the easier scopes in ``scopes/``.
+   If the answer takes long, ``agenda/`` first asks the easier scopes in ``scopes/``, and gives turns to attempts.
 3. The questions in ``further/`` and ``beyond/`` search variants of the model, and yield evidence.
 4. ``deciding/decision.py`` turns the answer and the evidence into verdicts. After a ◐, ``scopes/`` repeats all this
    with wider limits. ``race_limit.py`` finds out whether races limit a proof, and ``settled_start.py`` says which

@@ -5,7 +5,7 @@ cross-checks discover them through ``engines()``.
 """
 
 from abc import ABC, abstractmethod
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from functools import cache
 from importlib import import_module
@@ -69,10 +69,6 @@ class Engine(ABC):
         After None, ``check`` is repeated until the open sizes suffice, which is also what ``sized_check`` does.
         """
         return None
-
-    def stages_of_races(self, request: Request) -> Iterator[tuple[int, Run]]:
-        """Yield results for the runs with ever more races, each with their number. Only zones have such stages."""
-        return iter(())
 
     @abstractmethod
     def check(self, request: Request) -> Run:

@@ -1,7 +1,7 @@
 """The entry point to all engines: takes a request to its final verdicts. Start with ``_check_in_steps``.
 
-A single check takes a few first runs, and then follows ``plan.py`` while the attempts of ``agenda/`` take turns
-with it. If its clocks drift, ``drift/`` repeats that for copies of the model.
+A single check takes its first runs, and unless they suffice, follows ``plan.py`` in turns with the rows of
+``agenda/``. If its clocks drift, ``drift/`` repeats that for copies of the model.
 
 For example, ``run_engine(Request(Bully(n=3, crashes=1)), "auto").verdict("uniqueness")`` is a proof. The functions on
 the way there each add one thing:
@@ -16,23 +16,24 @@ from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
-from conclave.base.deadline import ENDINGS, Cause
+from conclave.base.deadline import ENDINGS, Cause, interruptible
 from conclave.base.errors import UsageError
 from conclave.base.outputs import check_output, deferring_failures
 from conclave.base.stack import on_large_stack
-from conclave.base.stopwatch import recording_activities
+from conclave.base.stopwatch import activity, recording_activities
 from conclave.base.work import recording_backstops
 from conclave.checking.agenda.agenda import Agenda
 from conclave.checking.dispatch import dispatch
 from conclave.checking.engine import engines
 from conclave.checking.plan import follow_plan, with_stale_leader
+from conclave.deciding.asking.ahead import Job, JobsAhead, key_of
 from conclave.deciding.asking.backstops import with_notes_on
 from conclave.deciding.asking.follow_up import Ask
 from conclave.deciding.asking.ledger import Ledger
 from conclave.deciding.asking.log import note_marks
 from conclave.deciding.asking.runner import Runner
 from conclave.deciding.asking.search import FoldedSearch
-from conclave.deciding.asking.unknown import with_true_ending
+from conclave.deciding.asking.unknown import all_unknown, with_true_ending
 from conclave.deciding.decision import decide
 from conclave.deciding.evidence import only_runs
 from conclave.deciding.time_method import Drift, Fallback, method_of_timed_runs, time_method
@@ -41,13 +42,13 @@ from conclave.language.diagnostics.warnings import sorted_warnings, warnings_of
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.timeouts.parameters import SLOW_LINKS
 from conclave.language.timeouts.timing import timing_of
-from conclave.refuting.first_runs.first_runs import take_first_runs
+from conclave.refuting.first_runs.first_runs import FirstRuns, take_first_runs
 from conclave.semantics.compiler.prepared import storing
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.election_properties import listed_claims
 from conclave.semantics.results.engine_names import AUTO, EVERY_N, EXPLORER, POR, SIMULATE
-from conclave.semantics.results.verdict import Run
+from conclave.semantics.results.verdict import ALL_DECIDED, Run
 from conclave.semantics.traces.trace_text import join_with_or
 
 _OF_ONE_SCOPE = ("count_messages", "certificate", "chances", "checkpoint")
@@ -133,15 +134,20 @@ def _check_in_steps(request: Request, name: str, runner: Runner) -> Run:
         return _explain_unknowns(follow_plan(request, name, dispatch, run_engine), request, name)
 
     # Sample.
-    first_runs = take_first_runs(request, name)
-    request = request.with_tactics(sampled_sizes=first_runs.sizes, outgrown_int=first_runs.outgrown_int)
-
-    # Prepare.
-    request = request.with_resources(memory=runner.search_memory)
-    agenda = Agenda(request, name, partial(_check_scope, name), dispatch, runner)
+    first_runs = _sample(request, name)
+    refuted = frozenset(violation.property for violation in first_runs.violations)
+    request = request.with_tactics(
+        sampled_sizes=first_runs.sizes, outgrown_int=first_runs.outgrown_int, refuted=refuted
+    )
 
     # Search.
-    result = agenda.check(first_runs.violations)
+    if first_runs.are_enough:
+        result = replace(all_unknown(request, name, ALL_DECIDED), has_only_runs=True)
+    else:
+        if request.listener.before_search is not None:
+            request.listener.before_search()
+        request = request.with_resources(memory=runner.search_memory)
+        result = Agenda(request, name, partial(_check_scope, name), dispatch, runner).check(first_runs.violations)
 
     # Decide.
     result = note_marks(decide(result, only_runs(first_runs.evidence(result))), "first runs")
@@ -152,6 +158,26 @@ def _check_in_steps(request: Request, name: str, runner: Runner) -> Run:
     if request.model.parameters.get(SLOW_LINKS):
         result = with_stale_leader(request, result, dispatch)
     return _explain_unknowns(result, request, name)
+
+
+def _sample(request: Request, name: str) -> FirstRuns:
+    """Python also runs what the compiler refuses, so the first runs end no check of such a model."""
+
+    def is_refused() -> bool:
+        from conclave.checking.acceptance import Acceptance
+
+        return Acceptance(request.model, request.properties).is_refused()
+
+    def ask_compiler() -> None:
+        ahead.start(Job(key_of("compiler", request.model), request.model, is_refused))
+
+    with JobsAhead.of(request) as ahead:
+        first_runs = take_first_runs(request, name, ask_compiler)
+        if first_runs.are_enough:
+            with activity("compilation"), interruptible(request.deadline):
+                answer = ahead.answer(key_of("compiler", request.model))
+                first_runs.are_enough = not (is_refused() if answer is None else answer)
+    return first_runs
 
 
 def _check_scope(name: str, scope: Request, ask: Ask, folded: FoldedSearch) -> Run:

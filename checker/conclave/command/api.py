@@ -7,6 +7,7 @@ import gc
 import sys
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
+from contextvars import ContextVar
 from dataclasses import replace
 from functools import partial, wraps
 from inspect import unwrap
@@ -71,6 +72,10 @@ def library_call[**P, T](function: Callable[P, T]) -> Callable[P, T]:
             return result
 
     return call
+
+
+_WANTS_PROOF = ContextVar("wants proof", default=False)
+"""``assert_holds`` tells ``check`` this, whose keywords are the model's."""
 
 
 @API_LOCK.synchronized
@@ -150,7 +155,7 @@ def check(
 
         validate_count(request, engine, count)
 
-    single = request.with_question(is_single=True)
+    single = request.with_question(is_single=True, wants_proof=_WANTS_PROOF.get())
     runner = Runner(single)
     with runner.in_charge():
         result = run_engine(single, engine)
@@ -547,7 +552,8 @@ def assert_holds(model: type[Model | Actor] | Model | str | PathLike[str], *prop
     from conclave.semantics.results.passing import passes
 
     requires_proof = "require_proof" in asked and _take_setting(_resolve_model(model)[1], asked, "require_proof", False)
-    result = check(model, properties=properties, **asked)
+    with _WANTS_PROOF.set(bool(requires_proof)):
+        result = check(model, properties=properties, **asked)
     skipped = [f"{name} is not checked: {result.left_out[name]}" for name in result.unchecked]
     if result.empty_uniqueness:
         skipped.append(f"uniqueness holds, but vacuously: {result.empty_uniqueness}")

@@ -4,7 +4,7 @@ Engines report through two callbacks of a ``Request``, one for progress and one 
 chooses what receives them: on a terminal, a status line that is overwritten, with counterexamples above it; otherwise a
 line every ten seconds; with ``--json``, nothing. Progress goes to standard error. The display remembers which
 counterexamples it has printed, so that the final report does not repeat them. It prints none before the compiler has
-accepted the model (``acceptance.py``).
+accepted the model (``checking/acceptance.py``).
 """
 
 import os
@@ -45,6 +45,9 @@ _CLEAR_LINE = "\r\x1b[2K"
 
 
 def progress_line(progress: Progress) -> str:
+    if progress.question:
+        violated = f", violated so far: {' + '.join(progress.violated)}" if progress.violated else ""
+        return f"{progress.title}: searching {progress.question}, {progress.seconds:.0f} s{violated}"
     if progress.activity:
         memory = f", {progress.memory >> 20} of {progress.limit >> 20} MB" if progress.memory else ""
         return f"{progress.title}: {progress.activity}, {progress.seconds:.0f} s{memory}"

@@ -211,7 +211,8 @@ def _check_and_print(
     args: argparse.Namespace, limits: ExpressionLimits, on_result: Callable[[Run], None], times: Callable[[], _Times]
 ) -> int:
     """Load the model, check it, complete the result, and write it out. Return the exit status."""
-    from conclave.command.acceptance import Acceptance
+    from conclave.checking.acceptance import Acceptance
+    from conclave.command.last_failure import try_last_failure
     from conclave.command.progress import load_kernels, progress_display
     from conclave.deciding.asking.runner import Runner
     from conclave.language.parameter_text import instantiate, parse_parameters
@@ -253,9 +254,10 @@ def _check_and_print(
 
         debugger = Replayer.of(bound).debugger()
 
-    # Loading the kernels may mean compiling them, which does not count against --seconds.
-    with deadline.paused(), activity("loading"):
-        load_kernels(quiet=args.json)
+    def prepare_search() -> None:
+        """Loading the kernels may mean compiling them, which does not count against --seconds."""
+        with deadline.paused(), activity("loading"):
+            load_kernels(quiet=args.json)
 
     properties = tuple(args.property) or violated_by_mistake(model)
     with progress_display(
@@ -281,14 +283,19 @@ def _check_and_print(
             on_progress=display.watch,
             on_verdict=display.on_verdict,
             on_easier_answer=display.on_easier_answer,
+            before_search=prepare_search,
             is_single=True,
             is_interactive=not args.json,
+            wants_proof=args.require_proof,
             may_fork=True,
         )
         if args.counterexamples is not None:
             from conclave.explaining.several.listing import validate_count
 
             validate_count(request, args.engine or AUTO, args.counterexamples)
+        # The result for a script must not depend on earlier checks, and the last run may lie outside a chosen scope.
+        if not (args.json or args.settled or args.bounded):
+            request = request.with_tactics(last_failure=try_last_failure(request, args.engine or AUTO))
         runner = Runner(request)
         with runner.in_charge():
             result = run_engine(request, args.engine or AUTO)

@@ -56,6 +56,8 @@ def unknown_text(result: Run, verdict: Verdict, above: Sequence[Verdict], verbos
         is_evident = len(alike) == len(earlier) and above[-1].outcome is Outcome.UNKNOWN
         cause = ", for the same reason" if is_evident else f", for the same reason as {alike[0]}"
     findings = "; ".join(filter(None, [answer, evidence]))
+    if answer and cause and all(one.holds for one in verdict.weaker):  # what is proved comes first
+        return Text(status, ", but ", findings, "\nthe rest is open", cause.removeprefix(",") if alike else cause, more)
     return Text(status, cause, more, f"\n{findings}" if findings else "")
 
 
@@ -198,10 +200,6 @@ def _next_steps(
     for answer in (answer for verdict in unknown for answer in verdict.weaker if not answer.holds):
         settings = (f"{name}={exact_text(value)}" for name, value in answer.parameters.items())
         yield f"to see the violation: {command.with_settings(*settings)}"
-    trial = strongest_trial([trial for verdict in unknown for trial in verdict.tried])
-    if trial is not None and trial.is_from_settled:
-        stalls = () if trial.kind is TrialKind.SETTLED else (f"{SLOW_LINKS}=0",)
-        yield f"to skip the cold start: {command.with_settings(*stalls).with_option('--settled')}"
     has_steps = any(verdict.trace is not None and len(verdict.trace) for verdict in unknown)
     if has_steps and not (is_verbose or args.diagram):
         yield f"to see such a run: {command.with_option('--diagram')}"

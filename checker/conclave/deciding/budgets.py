@@ -19,16 +19,26 @@ STATES_PER_ZONE = 20
 
 # The agenda. Its table has the start, the share and the budget of each attempt.
 
-WORK_ALONE = 2.0
+WORK_ALONE = 1.5
 """Most checks have ended by then. A worker that is forked later keeps a copy of all states found until then."""
+ZONE_WORK_ALONE = 0.3
+"""A search of zones with the default stall gets only this after its compilation: some ten thousand zones."""
 HEAD_START_WORK = 1.0
 """A worker may take this to prepare its search before the user's question waits for it."""
-LEAD_WORK = 3.0
-"""On an idle core, a worker runs so far ahead. Before a check ends with a ◐, it may wait for as much."""
-ENOUGH_WORK = 30.0
-"""After this work, a ◐ for a stall that outlasts the longest timeout ends the check."""
-ZONE_WORK_WITH_VIOLATION = 75.0
-"""A search of zones that has a violation stops then."""
+LEAD_WORK = 1.0
+"""On an idle core, an attempt runs so far ahead. Before a check ends with a ◐, it may wait for as much."""
+SLICE_WORK = 0.1
+"""An earlier question has a milestone after so much."""
+LEAST_WORK_AFTER_ANSWERS = 2.0
+"""Once the answers stand, longer stalls get this. Folding gets as much as the check has had, if that is more."""
+WORK_FOR_REQUIRED_PROOF = 30.0
+"""With ``--require-proof``, they go on until the check has had this."""
+WORK_AFTER_VIOLATION = 10.0
+"""For the properties that are still open, in a model with time."""
+WORK_BEFORE_SMALLER_SCOPES = 5.0
+"""Most drafts with three nodes have their answers by then."""
+WORK_BEFORE_LAST_RESORT = 15.0
+"""If the scope without stalls has no answer by then, those with fewer faults begin."""
 MAX_SEEDS_ON_CLUSTER = 64
 """Each seed may bring counterexamples, whose replay holds up the user's question."""
 
@@ -116,6 +126,10 @@ FOLDED_ZONES_OF_ATTEMPT = 2_000_000
 MIN_FOLDED_ZONES = 20_000
 FOLDED_ZONES_PER_STATE = 4
 
+FAILOVER_WORK = 1.5
+FAILOVER_WORK_PER_ZONE = 40e-6
+"""The default check does without a failover time that takes more than these two, which is some times its search."""
+
 # Hulls, which take turns with the exact search of zones.
 
 WORK_BEFORE_HULLS = 0.15
@@ -175,6 +189,19 @@ LOOP_PROOF_STEPS = 6000
 """The steps that a search gains when it first finds a fair loop."""
 FAIR_LOOP_STEPS = 60_000
 """The steps for all loops that are fair by construction. A proof tries every step of the model in each state."""
+
+# Runs on the tables.
+
+FIRST_TABLE_WORK = 0.06
+"""For the first runs of a check. They find most bugs of drafts in half of it."""
+DECISIVE_TABLE_WORK = 0.4
+"""Likewise, if they may refute all that is asked, and so spare the check its search."""
+TABLE_ROUND_WORK = 0.5
+"""Beside a search, the runs report their counts after so much."""
+TABLE_TRIAL_WORK = 0.1
+"""For a changed model: one with fewer faults, or with a piece of advice."""
+TABLE_SHRINKING_WORK = 0.15
+"""For each violation. Most are as small as they get after a third of it."""
 
 # Timed runs.
 

@@ -19,7 +19,7 @@ from conclave.semantics.results.cutoffs import CutoffKind, describe_cutoffs
 from conclave.semantics.results.election_properties import MAIN_PROPERTIES
 from conclave.semantics.results.reasons import Remedies, detail
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
-from conclave.semantics.results.weaker import Trial, TrialKind, WeakerAnswer
+from conclave.semantics.results.weaker import WeakerAnswer
 from conclave.semantics.traces.trace_text import join_with_and
 
 Changes = dict[str, Time]
@@ -40,13 +40,7 @@ def evidence_for_unknowns(
         strongest = tuple(one for k, one in enumerate(answers) if _is_strongest(one, answers[:k], answers))
         reason = verdict.reason if tried is None else map_parts(partial(_with_tried_remedy, tried), verdict.reason)
         yield Weaker(verdict.property, strongest, reason)
-    yield from (one for one in trials if not _is_outdone(one.trial, weaker.get(one.name, ())))
-
-
-def _is_outdone(trial: Trial, answers: Iterable[WeakerAnswer]) -> bool:
-    """Without stalls, an answer for the cold start says more than one from a settled cluster."""
-    is_answered = any(answer.parameters.keys() <= {SLOW_LINKS, LONGEST_STALL} for answer in answers)
-    return is_answered and trial.kind is TrialKind.SETTLED_WITHOUT_STALL
+    yield from trials
 
 
 def _best_remedy(

@@ -3,10 +3,11 @@
 A bug here can lose a counterexample or make a check slower, but a ✓ and a ◐ are true without one. The core calls in
 only through the doors that ``tests/trusted_core.py`` lists, and takes runs and sizes from them, but no proof.
 
-Start with ``first_runs/``, the few runs with which a check begins.
+Start with ``first_runs/``, the runs with which a check begins.
 
 * ``walks/`` takes walks beyond the horizon, in the interpreter.
-* ``timed/`` takes random runs of a model with durations, and searches a link that stays silent.
+* ``table_runs/`` takes random runs of a model with durations on its node tables.
+* ``timed/`` takes them in machine code, and searches a link that stays silent.
 * ``saved/`` writes a run to a file, and replays a run in a changed model.
 * ``shared_counterexamples.py`` tries the counterexample to one property on the others.
 * ``stale_leader.py`` looks for a leader that leads forever beside its successor, which gives a note.

@@ -73,7 +73,7 @@ def short_agenda(monkeypatch):
     monkeypatch.setattr(budgets, "WORK_ALONE", 0.0)
     monkeypatch.setattr(budgets, "HEAD_START_WORK", 0.0)
     monkeypatch.setattr(budgets, "LEAD_WORK", 0.1)
-    monkeypatch.setattr(table, "ATTEMPTS", (table.SHORTER_STALLS._replace(start=0.0, share=lambda _: 16.0),))
+    monkeypatch.setattr(table, "ATTEMPTS", (table.NO_STALL, table.ENOUGH_STALL))
 
 
 def marks(model, properties=(), threads=2, clock=1.0, slow=None):
@@ -102,7 +102,7 @@ MACHINES = [
 
 @pytest.mark.parametrize(("enough", "sign"), [(0.3, "◐"), (30.0, "✗")])
 def test_a_check_settles_after_the_same_work(enough, sign, monkeypatch):
-    monkeypatch.setattr(budgets, "ENOUGH_WORK", enough)
+    monkeypatch.setattr(budgets, "LEAST_WORK_AFTER_ANSWERS", enough)
     first, *others = (marks(Guesser(), ["uniqueness"], **machine) for machine in MACHINES)
     assert first["uniqueness"][0] == sign
     assert others == [first] * len(others)
@@ -119,7 +119,7 @@ def test_a_check_settles_after_the_same_work(enough, sign, monkeypatch):
     ids=["folds", "does not fold", "ticks", "no durations"],
 )
 def test_all_machines_agree(model, monkeypatch):
-    monkeypatch.setattr(budgets, "ENOUGH_WORK", 0.1)
+    monkeypatch.setattr(budgets, "LEAST_WORK_AFTER_ANSWERS", 0.1)
     first, *others = (marks(model(), **machine) for machine in MACHINES)
     assert others == [first] * len(others)
 
@@ -145,6 +145,7 @@ def test_a_report_counts_after_its_work_whoever_is_faster(threads, sleeper, monk
 
     monkeypatch.setattr("conclave.checking.run_engine.dispatch", ask)
     monkeypatch.setattr(budgets, "LEAD_WORK", 100.0)
+    monkeypatch.setattr(budgets, "FIRST_TABLE_WORK", 0.0)  # the first runs would find it before the attempt
     with only(guess(search, share=lambda _: 0.5)):
         result = run_engine(Request(FOLDS(), properties=["uniqueness"], threads=threads, is_single=True))
     assert [*result.violated] == ["uniqueness"] and len(milestones) == 1 + 7
@@ -154,6 +155,6 @@ def test_a_report_counts_after_its_work_whoever_is_faster(threads, sleeper, monk
 def test_a_shorter_stall_gives_its_limit_to_a_proof_that_lacks_it(monkeypatch):
     """A stall that is a parameter belongs to the question, so the check of such a copy lists no limit."""
     monkeypatch.setattr(EasierScope, "model", lambda scope, model: copy_model(model, parameters=scope.changes))
-    monkeypatch.setattr(budgets, "ENOUGH_WORK", 1.0)
+    monkeypatch.setattr(budgets, "LEAST_WORK_AFTER_ANSWERS", 1.0)
     verdict = checked(DOES_NOT_FOLD(crashes=1), longest=551)[0].verdict("recovery")
     assert (verdict.sign, verdict.qualifier) == ("◐", " for stalls up to 551")

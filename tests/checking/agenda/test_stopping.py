@@ -9,11 +9,11 @@ from conclave.base.deadline import Cause, Deadline
 from conclave.checking.agenda.agenda import Agenda
 from conclave.checking.agenda.table import RANDOM_RUNS
 from conclave.checking.run_engine import run_engine
+from conclave.checking.scopes.report import Report, StandInAnswer
 from conclave.deciding import budgets
 from conclave.deciding.asking.runner import Runner
 from conclave.deciding.asking.unknown import all_unknown
 from conclave.explaining.advice.advise import advise
-from conclave.refuting.timed.timed_runs import TimedRuns
 from conclave.semantics.requests.request import Request
 from conclave.semantics.requests.widening import WIDENING_SECONDS
 from conclave.semantics.results.verdict import Stop
@@ -31,8 +31,10 @@ def refuted():
 @pytest.fixture
 def check(monkeypatch, refuted):
     monkeypatch.setenv(WIDENING_SECONDS, "0.01")
-    monkeypatch.setattr(TimedRuns, "verdicts", lambda *_, steps: [refuted.verdict("uniqueness")])
     monkeypatch.setattr(budgets, "HEAD_START_WORK", 0.0)
+
+    def runs(question, check):
+        yield Report(answers=[StandInAnswer(RANDOM_RUNS.stand_in, refuted.verdict("uniqueness"))])
 
     def check(found_at=5, engine="auto", is_interactive=True, **fields):
         """Return the result and the work of an endless search, during which a run finds two leaders."""
@@ -49,13 +51,13 @@ def check(monkeypatch, refuted):
         runner = Runner(request, lambda: 0)
         agenda = Agenda(request, engine, lambda scope, ask, _: ask(scope, engine), search, runner)
         # It begins at the milestone after its start, and its report counts at the next.
-        with only(RANDOM_RUNS._replace(start=(found_at or inf) - 2)), runner.in_charge():
+        with only(RANDOM_RUNS._replace(start=(found_at or inf) - 2, search=runs)), runner.in_charge():
             return agenda.check(), now
 
     return check
 
 
-@pytest.mark.parametrize(("found_at", "end"), [(5, 76), (100, 201)])
+@pytest.mark.parametrize(("found_at", "end"), [(5, 16), (100, 201)])
 def test_a_search_of_zones_stops_after_a_violation(check, found_at, end):
     result, now = check(found_at)
     assert now == end and [*result.violated] == ["uniqueness"]

@@ -4,15 +4,15 @@ import os
 import signal
 import time
 from collections import Counter
-from math import sqrt
+from math import inf, sqrt
 from unittest.mock import patch
 
 import pytest
 
 from conclave import Model, Range, Var, invariant, rule
-from conclave.base.deadline import interruptible
+from conclave.base.deadline import Deadline, interruptible
 from conclave.checking.agenda.standing import Standing
-from conclave.checking.agenda.table import FEWER_NODES, SMALLER_SCOPES
+from conclave.checking.agenda.table import SMALLER_SCOPES
 from conclave.checking.run_engine import run_engine
 from conclave.checking.scopes.report import Report, StandInAnswer
 from conclave.checking.scopes.until_goal import RUNS_UNTIL_GOAL
@@ -23,6 +23,7 @@ from conclave.refuting.first_runs.first_runs import FirstRuns
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.cutoffs import Cutoff, CutoffKind
 from tests.checking.agenda.pacing import guess, only, work
+from tests.checking.agenda.pacing import work as pace
 from tests.checking.scopes.small_models import Rounds
 
 GOAL = ["termination"]
@@ -55,7 +56,7 @@ def narrow(proof):
     return proof.revise_proof(bounded_by=(Cutoff(CutoffKind.STALL, "for stalls up to 9"),))
 
 
-def check(model, properties, *attempts, threads=1, pause=0.05):
+def check(model, properties, *attempts, threads=1, pause=0.05, **fields):
     """The user's question is slow, and never ends."""
 
     def endless(question, engine):
@@ -64,7 +65,7 @@ def check(model, properties, *attempts, threads=1, pause=0.05):
                 work(question, 0.3)
                 time.sleep(pause)
 
-    request = Request(model, properties=properties, threads=threads, is_single=True, is_interactive=True)
+    request = Request(model, properties=properties, threads=threads, is_single=True, is_interactive=True, **fields)
     with (
         only(*attempts),
         patch("conclave.checking.run_engine.dispatch", endless),
@@ -99,7 +100,8 @@ def test_a_model_error_that_a_worker_finds_ahead_does_not_count():
 
 
 def test_ctrl_c_during_the_last_wait_interrupts_the_check(proof, monkeypatch):
-    monkeypatch.setattr(budgets, "ENOUGH_WORK", 0.1)
+    monkeypatch.setattr(budgets, "LEAST_WORK_AFTER_ANSWERS", 0.0)
+    monkeypatch.setattr(budgets, "LEAD_WORK", 3.0)
 
     def search(question, check):
         yield Report(answers=[StandInAnswer(THE_MODEL, narrow(proof))], suffices_for=GOAL)
@@ -111,14 +113,13 @@ def test_ctrl_c_during_the_last_wait_interrupts_the_check(proof, monkeypatch):
     assert check(Rounds(), GOAL, guess(search)).interrupted
 
 
-@pytest.mark.parametrize("attempt", [FEWER_NODES, SMALLER_SCOPES], ids=lambda attempt: attempt.name)
-def test_one_violation_does_not_hide_another_of_a_smaller_configuration(attempt):
+def test_one_violation_does_not_hide_another_of_a_smaller_configuration():
     standing = Standing(Ledger(Request(Rounds())), sampled={"uniqueness"}, is_hopeless=True)
-    assert attempt.share(standing) > 0
+    assert SMALLER_SCOPES.share(standing) > 0
 
 
 def test_an_attempt_without_reports_yields_to_one_that_has_them(proof):
-    """Both have a share of 1. With the square root of the work, the silent one gets a third of 60 seconds."""
+    """Both have a share of a half. With the square root of the work, the silent one gets a third of 60 seconds."""
     done = Counter()
 
     def silent(question, check):
@@ -133,5 +134,63 @@ def test_an_attempt_without_reports_yields_to_one_that_has_them(proof):
             yield Report()
         yield Report(answers=[StandInAnswer(THE_MODEL, proof)], finished=GOAL)
 
-    assert check(Rounds(), GOAL, guess(silent), guess(reporting, name="other"), pause=0).holds
+    attempts = guess(silent, share=lambda _: 0.5), guess(reporting, name="other", share=lambda _: 0.5)
+    assert check(Rounds(), GOAL, *attempts, pause=0).holds
     assert abs(done["silent"] - sqrt(2 * 4 * 60 - 4 * 4)) < 2
+
+
+def counting(name, done, seconds=1000, last=(), **fields):
+    """Return a row that appends its name to ``done`` for each tenth of a second."""
+
+    def search(question, check):
+        for _ in range(round(10 * seconds)):
+            done.append(name)
+            work(question, 0.1)
+        yield from last
+
+    return guess(search, name=name, patience=inf, **fields)
+
+
+def test_all_attempts_together_get_the_work_of_the_question(proof):
+    done = []
+    answer = Report(answers=[StandInAnswer(THE_MODEL, proof)], finished=GOAL)
+    attempts = counting("a", done, 3, [answer], share=lambda _: 2.0), counting("b", done, share=lambda _: 6.0)
+    with patch("tests.checking.agenda.test_turns.work", lambda *given: (done.append(given[1]), pace(*given))):
+        assert check(Rounds(), GOAL, *attempts, pause=0).holds
+    own = 3 * done.count(0.3)
+    assert abs(done.count("a") + done.count("b") - own) < 10 and abs(done.count("b") - 3 * done.count("a")) < 10
+
+
+def test_no_later_question_delays_an_earlier_one(proof):
+    done = []
+    answer = Report(answers=[StandInAnswer(THE_MODEL, proof)], suffices_for=GOAL)
+    rows = [
+        counting(name, done, 2, last, is_question=True, share=lambda _: 0.0)
+        for name, last in (("a", ()), ("b", [answer]), ("c", ()))
+    ]
+    result = check(Rounds(), GOAL, *rows, counting("runs", done, share=lambda _: 0.25), pause=0)
+    assert result.verdict("termination").sign == "✓"
+    assert [name for name in done if name != "runs"] == ["a"] * 20 + ["b"] * 20
+    assert abs(done.count("runs") - 10) < 3
+
+
+@pytest.mark.parametrize(("before", "after"), [(0.5, 2.0), (6.0, 6.3)])
+@pytest.mark.parametrize("seconds", [None, 1000])
+def test_what_can_only_widen_gets_as_much_as_the_check_has_had(proof, before, after, seconds):
+    done = []
+    answer = Report(answers=[StandInAnswer(THE_MODEL, narrow(proof))], suffices_for=GOAL)
+    rows = counting("enough", done, before, [answer]), counting("wider", done)
+    questions = (row._replace(is_question=True, share=lambda _: 0.0) for row in rows)
+    result = check(Rounds(), GOAL, *questions, pause=0, deadline=Deadline(seconds))
+    assert result.verdict("termination").sign == "◐" and abs(done.count("wider") / 10 - after) < 0.5
+
+
+def test_a_required_proof_gets_more(proof):
+    done = []
+    answer = Report(answers=[StandInAnswer(THE_MODEL, narrow(proof))], suffices_for=GOAL)
+    rows = (
+        counting("enough", done, 1, [answer]),
+        counting("wider", done, 20, [Report(answers=[StandInAnswer(THE_MODEL, proof)])]),
+    )
+    questions = (row._replace(is_question=True, share=lambda _: 0.0) for row in rows)
+    assert check(Rounds(), GOAL, *questions, pause=0, wants_proof=True).verdict("termination").sign == "✓"

@@ -3,9 +3,10 @@
 from unittest.mock import patch
 
 from conclave.base.deadline import Cause, interruptible
-from conclave.checking.agenda.table import ATTEMPTS, RACES, RANDOM_RUNS
+from conclave.checking.agenda.table import ATTEMPTS, RANDOM_RUNS
 from conclave.checking.dispatch import dispatch
 from conclave.checking.run_engine import run_engine
+from conclave.deciding import budgets
 from conclave.deciding.asking.runner import Runner
 from conclave.deciding.asking.unknown import SMALLER, all_unknown
 from conclave.deciding.questions import longest_stall
@@ -42,8 +43,9 @@ def checked(
 
     request = Request(model, threads=threads, is_single=True, on_easier_answer=lines.append)
     with (
-        only(*(one for one in ATTEMPTS if has_runs or one not in (RANDOM_RUNS, RACES))),
+        only(*(one for one in ATTEMPTS if has_runs or one != RANDOM_RUNS)),
         patch("conclave.checking.run_engine.dispatch", ask),
+        patch.object(budgets, "FIRST_TABLE_WORK", 0.0),
         Runner(request, gauge=gauge).in_charge(),
     ):
         return run_engine(request, "explorer"), lines

@@ -10,6 +10,7 @@ import pytest
 from conclave.base.deadline import Deadline
 from conclave.checking.run_engine import run_engine
 from conclave.command.show_verdicts import verdicts_text
+from conclave.deciding import budgets
 from conclave.deciding.asking.runner import Runner
 from conclave.deciding.asking.unknown import NO_STALLS, SMALLER
 from conclave.semantics.requests.request import Request
@@ -49,7 +50,9 @@ def test_one_thread_gets_the_same_answers_without_a_fork(monkeypatch) -> None:
 def test_without_memory_for_a_worker_the_answers_come_afterwards(monkeypatch) -> None:
     monkeypatch.delattr(os, "fork")
     result, _ = checked(FOLDS(crashes=1), longest=0, is_endless=False, gauge=lambda: 1 << 50)
-    assert "unknown: out of memory holds without stalls" in " ".join(verdicts_text(result).split())
+    assert "unknown, but holds without stalls the rest is open: out of memory" in " ".join(
+        verdicts_text(result).split()
+    )
 
 
 def test_a_stall_that_outlasts_the_longest_timeout_is_enough() -> None:
@@ -58,16 +61,14 @@ def test_a_stall_that_outlasts_the_longest_timeout_is_enough() -> None:
     assert any("give longest_stall=651" in note for note in result.notes)
 
 
-@pytest.mark.parametrize(
-    ("longest", "scope"), [(0, "without stalls"), (101, "without stalls, and for stalls up to 101")]
-)
-def test_a_shorter_stall_only_accompanies_an_unknown(longest: int, scope: str) -> None:
+@pytest.mark.parametrize("longest", [0, 550])
+def test_a_proof_without_stalls_only_accompanies_an_unknown(longest: int) -> None:
     result, _ = checked(DOES_NOT_FOLD(crashes=1), longest, is_endless=False)
     lines = verdicts_text(result).splitlines()
     assert signs(result) == "???" and not result.holds
-    assert lines[0].split(maxsplit=2) == ["?", "uniqueness", "unknown: out of memory"]
-    assert lines[1].strip() == f"holds {scope.rpartition(', and ')[2]}"
-    assert f"holds {scope}" in verdicts_text(result, verbose=True)
+    assert lines[0].split(maxsplit=2) == ["?", "uniqueness", "unknown, but holds without stalls"]
+    assert lines[1].strip() == "the rest is open: out of memory"
+    assert "holds without stalls" in verdicts_text(result, verbose=True)
     assert lines[-1] == "  ? 6 further checks are unknown, too"
 
 
@@ -133,10 +134,10 @@ def test_a_violation_survives_an_end_in_any_phase(ending: str, resolution: int) 
 
 
 def test_shorter_pauses_are_not_called_stalls() -> None:
-    result, lines = checked(FOLDS(pauses=1, slow_links=0), longest=101, is_endless=False)
+    result, lines = checked(FOLDS(pauses=1, slow_links=0), longest=551, is_endless=False)
     text = verdicts_text(result)
-    assert lines[0].startswith("for pauses up to 101: ")
-    assert "holds for pauses up to 101" in text and "stalls" not in text
+    assert lines[0].startswith("for pauses up to 551: ")
+    assert "for pauses up to 551" in text and "stalls" not in text
 
 
 def test_a_remedy_names_a_parameter_once() -> None:
@@ -173,3 +174,16 @@ def test_a_folded_proof_does_not_speak_for_what_only_a_shorter_stall_was_asked()
     assert result.verdict("recovery").sign == "✓"
     assert any("whether one leader stays is unknown" in note for note in result.notes)
     assert f"{result.figures.states} zones" in result.verdict("recovery").scope
+
+
+def test_a_failover_time_that_is_slow_to_find_costs_no_verdict(monkeypatch) -> None:
+    def recovery(is_single: bool):
+        request = Request(FOLDS(crashes=1, slow_links=0), threads=1, is_single=is_single)
+        return run_engine(request, "auto").verdict("recovery")
+
+    assert str(recovery(is_single=True).failover) == "557"
+    monkeypatch.setattr(budgets, "FAILOVER_WORK", 0.0)
+    monkeypatch.setattr(budgets, "FAILOVER_WORK_PER_ZONE", 0.0)
+    hurried = recovery(is_single=True)
+    assert hurried.sign == "✓" and hurried.failover is None
+    assert str(recovery(is_single=False).failover) == "557"

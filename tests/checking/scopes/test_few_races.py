@@ -1,45 +1,11 @@
-"""Races beside a search that does not end, on the command line, and in a suite."""
-
-from unittest.mock import patch
+"""A bound on races: in Python, on the command line, and in a suite."""
 
 import pytest
 
 from conclave import Var, check, timeout, when, within
 from conclave.base.errors import UsageError
-from conclave.checking.agenda.table import RACES
-from conclave.checking.dispatch import dispatch
-from conclave.checking.run_engine import run_engine
 from conclave.command.main import main
-from conclave.semantics.requests.request import Request
-from tests.checking.agenda.pacing import only
 from tests.witnesses.models import Broadcast
-
-
-def without_memory(model, threads):
-    def ask(request, engine):
-        if not request.policy.prefers_zones:
-            raise MemoryError
-        return dispatch(request, engine)
-
-    request = Request(model, properties=("orderly", "termination", "timely"), threads=threads, is_single=True)
-    with (
-        only(RACES),
-        patch("conclave.checking.run_engine.dispatch", ask),
-    ):
-        result = run_engine(request, "explorer")
-    return [result.verdict(name) for name in request.properties]
-
-
-def test_an_attempt_refutes_and_says_how_far_it_came() -> None:
-    verdicts = without_memory(Broadcast(slow_links=0, latency=0.1), threads=2)
-    assert [verdict.sign for verdict in verdicts] == ["✗", "✗", "?"]
-    assert [*map(str, verdicts[2].tried)] == ["no violation with up to 3 races"]
-
-
-def test_it_says_that_it_leaves_out_stalls() -> None:
-    verdicts = without_memory(Broadcast(latency=50), threads=1)
-    assert [verdict.sign for verdict in verdicts] == ["✗", "✗", "?"]
-    assert [*map(str, verdicts[2].tried)] == ["no violation with up to 3 races and no stall"]
 
 
 class Bounded(Broadcast):
@@ -58,13 +24,10 @@ class Bounded(Broadcast):
 
 
 def test_it_looks_beyond_a_bound() -> None:
-    _, termination, _ = without_memory(Bounded(n=2, slow_links=0, latency=0.1), threads=1)
-    assert termination.sign == "✗"
-
-
-def test_an_exact_stage_answers_for_ticks() -> None:
-    verdicts = without_memory(Broadcast(slow_links=0, latency=50), threads=1)
-    assert [verdict.sign for verdict in verdicts] == ["✗", "✗", "✓"]
+    assert (
+        check(Bounded, properties=["termination"], n=2, slow_links=0, latency=0.1, races=1).verdict("termination").sign
+        == "✗"
+    )
 
 
 def test_the_command_names_the_races(capsys) -> None:

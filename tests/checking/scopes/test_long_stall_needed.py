@@ -54,3 +54,26 @@ def test_shorter_stalls_give_no_proof(monkeypatch, longest, sign):
     monkeypatch.setenv(WIDENING_SECONDS, "0.01")
     result, _ = checked(Confirms(), longest, is_endless=False, threads=1)
     assert result.verdict("uniqueness").sign == sign
+
+
+class Counts(Confirms):
+    """Node 1 takes over after 12 timeouts without a beat, which no stall of the first limits allows."""
+
+    missed = Var(Range(13))
+
+    @timeout(after=300, by=None)
+    def suspect(self):
+        when(self.stage == 0)
+        self.stage = int(self.missed == 12)
+        self.missed = min(self.missed + 1, 12)
+
+    @receive(Confirms.net)
+    def on_beat(self, i, sender, message):
+        super().on_beat(i, sender, message)
+        self.missed = 0
+
+
+def test_a_silent_link_follows_the_stall_that_is_enough(monkeypatch):
+    monkeypatch.delenv(WIDENING_SECONDS)
+    result, _ = checked(Counts(), longest=301, threads=1)
+    assert result.verdict("uniqueness").sign == "✗"

@@ -91,6 +91,6 @@ CROWDED = """
 @pytest.mark.soundness
 @pytest.mark.middle
 def test_a_weaker_answer_names_its_limits():
-    verdict = checked("self.slipped < 3", lambda n, slips: n == 3, members=CROWDED).verdict("claim")
+    verdict = checked("self.slipped < 3", lambda n, slips: n <= 3, members=CROWDED).verdict("claim")
     (answer,) = verdict.weaker
     assert answer.parameters == {"n": 3} and answer.qualifier.startswith("while net.count(0, 1) < 1, and for stalls")

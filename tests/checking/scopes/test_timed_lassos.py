@@ -4,6 +4,7 @@ from collections import Counter
 
 import pytest
 
+from conclave.base.numerals import plural
 from conclave.checking.agenda.table import RANDOM_RUNS
 from conclave.checking.dispatch import dispatch
 from conclave.checking.run_engine import run_engine
@@ -145,7 +146,7 @@ def test_an_unknown_says_what_was_tried(monkeypatch):
     (tried,) = verdict_as_dict(verdict)["tried"]
     assert verdict.outcome is Outcome.UNKNOWN and tried["kind"] == "runs_with_stall"
     text = " ".join(verdicts_text(result).split())
-    assert f"holds without stalls; no violation in {tried['count']} random runs with a stall" in text
+    assert f"holds without stalls; no violation in {plural(tried['count'], 'random run')} with a stall" in text
     assert not result.verdict("uniqueness").tried
 
 

@@ -5,7 +5,7 @@ from dataclasses import replace
 
 import pytest
 
-from conclave.checking.agenda.table import SHORTER_STALLS
+from conclave.checking.agenda.table import ENOUGH_STALL, NO_STALL
 from conclave.checking.dispatch import dispatch
 from conclave.checking.run_engine import run_engine
 from conclave.command import progress
@@ -108,7 +108,7 @@ def test_the_run_of_an_easier_scope_replaces_one_with_a_stall(stalled, is_interr
     monkeypatch.setattr("conclave.checking.run_engine.dispatch", ask)
     # The first runs would find the simpler run before either search.
     monkeypatch.setattr("conclave.checking.run_engine.take_first_runs", lambda *_: FirstRuns())
-    with only(SHORTER_STALLS):
+    with only(NO_STALL, ENOUGH_STALL):
         assert faults(run_engine(request)) == SLIP
 
 

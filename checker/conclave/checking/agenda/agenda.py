@@ -1,13 +1,14 @@
 """Follows the plan for the user's question, and lets the attempts take turns with it once it has become long.
 
 Start with ``Agenda.check``. The work of the question is counted as it goes. Once there is enough of it, ``turns.py``
-starts the attempts that are due, and ``stopping.py`` says whether their answers end the check.
+asks the earlier questions, and starts the attempts that are due. ``stopping.py`` says whether the answers suffice.
 """
 
 from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import replace
 from functools import cached_property
+from math import inf
 from typing import TYPE_CHECKING
 
 from conclave.base.deadline import ENDINGS, GaveUp, deferring_first_ctrl_c, interruptible
@@ -23,12 +24,13 @@ from conclave.deciding.asking.runner import Runner
 from conclave.deciding.asking.search import FoldedSearch
 from conclave.deciding.asking.unknown import STOPPED_AT_VIOLATION, all_unknown, stop_for_ending
 from conclave.deciding.evidence import THE_MODEL
+from conclave.deciding.questions import has_default_stall
 from conclave.deciding.time_method import time_method
 from conclave.semantics.compiler.prepared import Prepared, preparing
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
-from conclave.semantics.results.engine_names import AUTO, EXPLORER
+from conclave.semantics.results.engine_names import AUTO, EXPLORER, REPLAY
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
 
 if TYPE_CHECKING:
@@ -59,6 +61,8 @@ class Agenda:
         self._shown_lines: set[str] = set()
         self._is_long = False
         self._has_states = False
+        self._preparation = inf
+        """The work until the first milestone."""
         self._question = Abandonable()
         self._stop: Stop | None = None
         """Why the user's question was abandoned."""
@@ -123,18 +127,25 @@ class Agenda:
 
     def _on_progress(self, progress: Progress) -> None:
         """Do what is safe only here, where no compilation is under way."""
-        work = self._tally.spent
-        self._has_states |= progress.is_milestone
-        violated = [*progress.violated, *self._standing.sampled]
+        if progress.is_milestone and not self._has_states:
+            self._has_states = True
+            self._preparation = self._tally.spent
         with tallying(None):
-            if self._notices_length():
-                self._turns.announce_violations()
-                violated += self._turns.violated
-            self._request.report_progress(replace(progress, violated=tuple(dict.fromkeys(violated))))
-            if self._is_long and (progress.is_milestone or self._request.deadline.seconds is not None):
-                self._turns.take(progress, work)
-                self._abandon_if_enough()
-                self._turns.start_and_share(progress)
+            self._take_turns(progress)
+            if progress.is_milestone and self._is_past_head_start():
+                for milestone in self._turns.ask_earlier_questions(progress):
+                    self._take_turns(milestone)
+
+    def _take_turns(self, progress: Progress) -> None:
+        violated = [*progress.violated, *self._standing.sampled]
+        if self._notices_length():
+            self._turns.announce_violations()
+            violated += self._turns.violated
+        self._request.report_progress(replace(progress, violated=tuple(dict.fromkeys(violated))))
+        if self._is_long and (progress.is_milestone or self._request.deadline.seconds is not None):
+            self._turns.take(progress, self._tally.spent)
+            self._abandon_if_enough()
+            self._turns.start_and_share(progress)
 
     def _on_poll(self) -> None:
         """Keep the workers going, since a compilation or the analysis of a graph reports no progress."""
@@ -147,16 +158,32 @@ class Agenda:
                 if not self._has_states:  # the first milestone would give the same answer
                     self._abandon_if_enough()
 
+    def _is_past_head_start(self) -> bool:
+        """A slow machine may have used much of its time limit before it has done the work."""
+        limit = self._request.deadline.seconds
+        is_late = limit is not None and self._runner.elapsed > _SHARE_OF_LIMIT_ALONE * limit
+        return is_late or self._tally.spent > self._work_alone
+
+    @property
+    def _work_alone(self) -> float:
+        """A shorter stall inherits the compiled steps of zones, so it costs little to ask it early."""
+        request = self._request
+        alone = threshold(budgets.WORK_ALONE, low=0.0)
+        may_end_early = self._has_attempts and request.question.wider == 1 and request.tactics.widening_seconds != 0
+        if may_end_early and has_default_stall(request.model) and time_method(request).is_by_zones:
+            return min(alone, self._preparation + budgets.ZONE_WORK_ALONE)
+        return alone
+
     def _notices_length(self) -> bool:
         """Return whether the check is long. A short one ends by itself, and has shorter counterexamples."""
         limit = self._request.deadline.seconds
         alone = threshold(budgets.WORK_ALONE, low=0.0)
         is_late = limit is not None and self._runner.elapsed > min(alone, _SHARE_OF_LIMIT_ALONE * limit)
-        if not self._is_long and (self._tally.spent > alone or is_late):
+        if not self._is_long and (self._tally.spent > self._work_alone or is_late):
             from conclave.diagnosing.easier_answers import describe_random_violation
 
             self._is_long = True
-            for verdict in self._sampled:
+            for verdict in (one for one in self._sampled if one.engine != REPLAY):
                 self._show(describe_random_violation(verdict))
         return self._is_long
 
@@ -164,8 +191,7 @@ class Agenda:
         from conclave.checking.agenda.stopping import ANSWERED, reason_to_stop
 
         standing = self._standing
-        if standing.refuted_at is None and standing.refuted and self._has_states:
-            standing.refuted_at = standing.work
+        standing.note_times(self._has_states)
         if (stop := reason_to_stop(self._request, self._engine, standing)) is None:
             return
         is_bounded = any(proof.verdict.bounded_by for proof in standing.ledger.proofs.values())
@@ -198,10 +224,14 @@ class Agenda:
             return result
         from conclave.checking.agenda.stopping import ANSWERED, reason_to_stop
 
+        def is_enough() -> bool:
+            self._standing.note_times(has_states=False)
+            return reason_to_stop(self._request, self._engine, self._standing) is ANSWERED
+
         self._is_long = True
         try:
             with interruptible(deadline):
-                self._turns.go_on_alone(lambda: reason_to_stop(self._request, self._engine, self._standing) is ANSWERED)
+                self._turns.go_on_alone(is_enough)
         except GaveUp as problem:
             return replace(result, interrupted=deadline.is_ctrl_c(problem))
         return result

@@ -1,6 +1,7 @@
 """Adds what the attempts have found to the result of the user's question, however that has ended."""
 
 from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import replace
 
 from conclave.base.deadline import Cause
 from conclave.base.exact import exact_text
@@ -41,6 +42,8 @@ def concluded(request: Request, result: Run, standing: Standing, stop: Stop | No
         from conclave.checking.scopes.until_goal import proofs_of_goals
 
         result = note_marks(decide(result, proofs_of_goals(request, result, entry.verdict)), entry.finder)
+    timely = {proof.property: proof for report in standing.all_reports for proof in report.timely}
+    result = replace(result, timely_proofs=timely)
     result = decide(result, _note_on_turns(request.model, result, of_scopes.get("recovery")))
     return decide(result, _notes_on_stalls(request.model, result, of_scopes.values()))
 

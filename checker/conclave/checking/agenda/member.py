@@ -59,11 +59,16 @@ class Member:
     counted: int = 0
     _opened: dict[int, Report] = field(default_factory=dict)
 
-    def set_share(self, share: float) -> None:
-        """Set the share of its row, less what a long silence costs. A search that keeps growing is silent."""
+    def deserved(self, share: float) -> float:
+        """Return the share of its row, less what a long silence costs. A search that keeps growing is silent."""
+        if self.task.spent == inf and self.granted >= self.task.known_work:
+            return 0.0
         silence = self.granted - (self.task.messages[self.counted - 1].work if self.counted else 0.0)
-        self.share = share if silence <= self.attempt.patience else share * self.attempt.patience / silence
-        self.allowed = max(self.allowed, self.granted + self.share * budgets.LEAD_WORK)
+        return share if silence <= self.attempt.patience else share * self.attempt.patience / silence
+
+    def set_share(self, share: float) -> None:
+        self.share = share
+        self.allowed = max(self.allowed, self.granted + share * budgets.LEAD_WORK)
 
     @property
     def _used(self) -> float:

@@ -11,7 +11,7 @@ from conclave.deciding.decision import decide
 from conclave.deciding.evidence import THE_MODEL, ForAnyStall, Tried
 from conclave.deciding.questions import longest_stall
 from conclave.semantics.results.verdict import Run
-from conclave.semantics.results.weaker import Trial, TrialKind, WeakerAnswer
+from conclave.semantics.results.weaker import Trial, WeakerAnswer
 
 if TYPE_CHECKING:
     from conclave.checking.scopes.report import Report
@@ -22,10 +22,12 @@ class Standing:
     """ledger: has the verdicts of the attempts, and the findings of the user's question.
 
     sampled: the properties that the first runs have refuted.
-    work: that of the user's question, at its last milestone.
+    work: that of the questions, at the last milestone.
     reports: by name, for each attempt that applies.
     widest: the last check with a proof that the ledger has taken.
     refuted_at: the work at the first violation.
+    stood_at: the work when each property first had an answer, of which further work can only widen the limits.
+    has_earlier_question: whether one has its turn.
     has_ended: whether the user's question has run out of memory.
     is_hopeless: whether it has, or is unlikely to end within ``--seconds``.
     """
@@ -36,6 +38,8 @@ class Standing:
     reports: dict[str, list[Report]] = field(default_factory=dict)
     widest: Run | None = None
     refuted_at: float | None = None
+    stood_at: float | None = None
+    has_earlier_question: bool = False
     has_ended: bool = False
     is_hopeless: bool = False
 
@@ -85,6 +89,18 @@ class Standing:
         return {*self.ledger.runs, *self.ledger.proofs}
 
     @property
+    def asked(self) -> set[str]:
+        """All properties of the check, once an earlier question has named them; until then, none."""
+        return {name for report in self.all_reports for name in report.suffices_for}
+
+    def note_times(self, has_states: bool) -> None:
+        """Note the work at which the first violation is known, and that at which the answers stand."""
+        if self.refuted_at is None and self.refuted and has_states:
+            self.refuted_at = self.work
+        if self.stood_at is None and self.asked and self.asked <= {*self.answered, *self.sampled}:
+            self.stood_at = self.work
+
+    @property
     def finished(self) -> set[str]:
         return {name for report in self.all_reports for name in report.finished}
 
@@ -100,12 +116,7 @@ class Standing:
         """Return the last trials of each attempt. Runs with different seeds add up."""
         amounts = Counter[tuple[str, Trial]]()
         for reports in reversed(self.reports.values()):
-            last = {_slot(tried): tried for report in reports for tried in report.tried}
+            last = {tried.name: tried for report in reports for tried in report.tried}
             for name, trial in last.values():
                 amounts[name, trial._replace(amount=0)] += trial.amount
         return [Tried(name, trial._replace(amount=amount)) for (name, trial), amount in amounts.items()]
-
-
-def _slot(tried: Tried) -> tuple[str, bool]:
-    """An attempt has one trial for each property, but a settled cluster one with stalls and one without."""
-    return tried.name, tried.trial.kind is TrialKind.SETTLED

@@ -6,6 +6,7 @@ from conclave.deciding import budgets
 from conclave.deciding.asking.ledger import names_stall
 from conclave.deciding.asking.unknown import STOPPED_AT_VIOLATION
 from conclave.deciding.time_method import time_method
+from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import AUTO
 from conclave.semantics.results.verdict import ALL_DECIDED, Outcome, Stop, Verdict
@@ -17,7 +18,7 @@ def reason_to_stop(request: Request, engine: str, standing: Standing) -> Stop | 
     """Return None if the check goes on."""
     if request.question.wider > 1 or request.tactics.widening_seconds == 0:  # the user has chosen the limits
         return None
-    if _are_easier_scopes_enough(standing):
+    if _are_easier_scopes_enough(request, standing):
         return ANSWERED
 
     finished = standing.finished
@@ -27,24 +28,33 @@ def reason_to_stop(request: Request, engine: str, standing: Standing) -> Stop | 
         return ALL_DECIDED
 
     is_default = engine == AUTO and not request.options and request.deadline.seconds is None
-    if standing.refuted_at is None or not (is_default and request.question.is_interactive and is_by_zones):
+    has_time = is_by_zones or timing_of(request.model).has_durations
+    is_impatient = is_default and request.question.is_interactive and has_time
+    if standing.refuted_at is None or standing.stood_at is not None or not is_impatient:
         return None
     # A late violation may come from the finished graph, whose other verdicts are near.
-    is_late = standing.work > max(budgets.ZONE_WORK_WITH_VIOLATION, 2 * standing.refuted_at)
+    is_late = standing.work > standing.refuted_at + max(budgets.WORK_AFTER_VIOLATION, standing.refuted_at)
     return STOPPED_AT_VIOLATION if is_late else None
 
 
-def _are_easier_scopes_enough(standing: Standing) -> bool:
+def _are_easier_scopes_enough(request: Request, standing: Standing) -> bool:
     """Return whether each property has an answer to which a longer stall would add nothing, or too late."""
-    names = {name for report in standing.all_reports for name in report.suffices_for}
-    if not names:
-        return False
     ledger = standing.ledger
-    if any(run.finder and run.verdict.outcome is Outcome.MODEL_ERROR for run in ledger.runs.values()):
+    has_error = any(run.finder and run.verdict.outcome is Outcome.MODEL_ERROR for run in ledger.runs.values())
+    if has_error and standing.asked:
         return True  # that has to be fixed first
-    is_late = standing.work > budgets.ENOUGH_WORK
-    proved = (name for name, proof in ledger.proofs.items() if is_late or _is_for_any_stall(proof.verdict))
-    return names <= {*proved, *ledger.runs}
+    unrefuted = standing.asked - {*ledger.runs, *standing.sampled}
+    if standing.stood_at is None or not unrefuted <= ledger.proofs.keys():
+        return False
+
+    proofs = (ledger.proofs[name].verdict for name in unrefuted)
+    # The default stall needs several times the work of the one that is enough, so only folding can use more.
+    earned = standing.stood_at if standing.has_earlier_question else 0.0
+    end = standing.stood_at + max(earned, budgets.LEAST_WORK_AFTER_ANSWERS)
+    if request.question.wants_proof:
+        end = max(end, budgets.WORK_FOR_REQUIRED_PROOF)
+    is_all_refuted = request.selection.names <= standing.refuted and not request.selection.errors
+    return standing.work > end or is_all_refuted or all(map(_is_for_any_stall, proofs))
 
 
 def _is_for_any_stall(proof: Verdict) -> bool:

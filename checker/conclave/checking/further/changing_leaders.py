@@ -34,6 +34,9 @@ def changing_leaders(check: Check) -> Iterator[Evidence]:
         return
 
     lasting = check.result.lasting_leader
+    if lasting is None and check.result.figures is not None and check.result.figures.has_zones:
+        yield MAY_TAKE_TURNS  # zones have tried it in passing, and a second search would hold up the verdicts
+        return
     if lasting is None or lasting.horizon:
         model = _with_lasting_leader(check.widest_model)  # a bound on the terms would end the changes
         found = check.explore(model, [proof.property], budgets.CHANGING_LEADERS_STATES, may_interpret=True)

@@ -62,6 +62,7 @@ def _search(result: Run, kept: FoldedSearch, max_zones: int | None, request: Req
     with suppress(ModelMistake), asking("any stall"):
         variant = replace(variant_of(result.model), extra_stall=0, folds_links=True)
         question = follow_up(request, copy_model(result.model, variant=variant), request.properties, limit)
+        question = question.with_listener(on_progress=request.listener.on_progress)  # which ends an attempt's turn
         kept.result = search(_search_folded, question.with_tactics(may_fork=request.tactics.may_fork))
     return kept.result if kept.result is not None and _lets_time_pass(kept.result) else None
 

@@ -10,7 +10,7 @@ from dataclasses import replace
 
 from conclave.base.errors import ModelFault, ModelMistake, UsageError
 from conclave.checking.scopes.report import CheckScope, Report, StandInAnswer, replayed
-from conclave.checking.scopes.sequence import EasierScope, shorter_stalls
+from conclave.checking.scopes.sequence import EasierScope, shorter_stalls, without_stalls
 from conclave.deciding.asking.follow_up import as_search
 from conclave.deciding.asking.ledger import Ledger
 from conclave.deciding.asking.log import asking_all
@@ -50,6 +50,9 @@ def ask_scopes(scopes: Callable[[Model], list[EasierScope]], request: Request, c
             answers = [answer for verdict in found.verdicts for answer in _answers(known, scope, found, verdict)]
             names = [verdict.property for verdict in found.verdicts] if is_in_order else []
             report = Report(line, answers, weaker_answers(scope.changes, found), suffices_for=names)
+            if scope in without_stalls(request.model):
+                proofs = (verdict for verdict in found.verdicts if verdict.is_proof)
+                report = report._replace(timely=[proof.revise_proof(failover=None) for proof in proofs])
             yield report if scope.stall is None else report._replace(found=found)
 
 

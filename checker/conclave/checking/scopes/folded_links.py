@@ -15,9 +15,12 @@ from conclave.checking.scopes.sequence import EasierScope
 from conclave.deciding import budgets
 from conclave.deciding.asking.log import asking_all
 from conclave.deciding.asking.search import FoldedSearch
+from conclave.deciding.decision import decide
+from conclave.diagnosing.easier_answers import describe_answers
 from conclave.language.timeouts.parameters import LONGEST_STALL
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.requests.request import Request
+from conclave.semantics.results.weaker import delays_of
 
 ANY_STALL = "any stall"
 
@@ -29,5 +32,13 @@ def search_folded_links(request: Request, check: CheckScope) -> Iterator[Report]
     with suppress(UsageError, ModelMistake, ModelFault, GaveUp):  # the user's question reports an invalid model
         with asking_all(ANY_STALL):
             found = check(request.about(scope.model(request.model)), FoldedSearch())
-        if [*any_stall(request, found, folded, budgets.FOLDED_ZONES_OF_ATTEMPT)] and not request.deadline.is_over:
-            yield Report(found=found, folded=folded.result)
+        evidence = [*any_stall(request, found, folded, budgets.FOLDED_ZONES_OF_ATTEMPT)]
+        if evidence and not request.deadline.is_over:
+            proofs = [
+                verdict for verdict in decide(found, evidence).verdicts if verdict.is_proof and not verdict.bounded_by
+            ]
+            yield Report(
+                describe_answers("for any stall", proofs, delays_of(request.model).unit),
+                found=found,
+                folded=folded.result,
+            )

@@ -26,11 +26,12 @@ class Report(NamedTuple):
 
     line: what the user sees of it, if anything.
     answers: are offered to the ledger. Only these can change a mark.
-    weaker, tried: accompany an *unknown*. A trial replaces an earlier one of its kind.
+    weaker, tried: accompany an *unknown*. A trial replaces an earlier one for its property.
     found: the check behind its proofs, which says what they cover.
     suffices_for: all properties of the check. Give them if the check may end once each has an answer.
     folded: the search with folded links, which the user's question need not repeat.
     finished: proved properties about which the user's question would tell no more, not even of model errors.
+    timely: the proofs without stalls, which the explanation of a counterexample need not repeat.
     """
 
     line: str = ""
@@ -41,6 +42,7 @@ class Report(NamedTuple):
     suffices_for: Collection[str] = ()
     folded: Run | None = None
     finished: Collection[str] = ()
+    timely: Sequence[Verdict] = ()
 
 
 def replayed(request: Request, found: Run, violation: Verdict) -> list[StandInAnswer]:

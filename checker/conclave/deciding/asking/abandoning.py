@@ -8,7 +8,7 @@ a small model more than its whole check. The alternatives are:
 * with durations and a bound, the copy without bounds (``checking/adapters/auto/unbounded_first.py``);
 * with durations, larger sizes if a timed run needs them (``checking/sizing.py``,
   ``checking/adapters/explorer/outgrowing.py``);
-* with stalls, the answers of the attempts (``checking/agenda/``).
+* with stalls, the answers of the earlier questions and the attempts (``checking/agenda/``).
 
 The decision falls in a callback, deep in the compiler or between two slices of a search. An exception carries it out,
 so that the layers in between need no result for "abandoned".

@@ -49,6 +49,8 @@ class Task:
         self.worker: Worker | Coroutine | None = None
         self._tally = Tally()
         self._reported_work = 0.0
+        self.known_work = 0.0
+        """The most that a message has reported. After its end, that is all its work."""
         self.messages: list[Message] = []
         """Those with a value."""
         self.values: list[Any] = []
@@ -113,6 +115,8 @@ class Task:
     def take(self, message: Message) -> None:
         """Take a message from any worker. All repeat the same work, so each value counts from the first that has it."""
         self._reported_work = max(self._reported_work, message.work)
+        if message.work < inf:
+            self.known_work = max(self.known_work, message.work)
         if message.number == len(self.messages):
             self.messages.append(message)
             for entry in message.entries:
@@ -151,6 +155,7 @@ def send_values(name: str, work: Callable[[], Iterator[object]], tally: Tally, t
         for number, value in enumerate(work()):
             send(Message(tally.spent, number, to_bytes(value), entries.copy()))
             entries.clear()
+        send(Message(tally.spent))
         send(Message(inf))
 
     polls = on_each_poll(tell_work) if tells_work else nullcontext()

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING
 
 from conclave import language
 from conclave.base.numerals import plural
-from conclave.base.stopwatch import COMPILATION, REDUCTIONS, WAITING, seconds_in
+from conclave.base.stopwatch import COMPILATION, REDUCTIONS, seconds_in
 from conclave.base.text import Text
 from conclave.deciding.asking.unknown import NO_STALLS, SMALLER
 from conclave.language.classes.bound_rules import Expiry
@@ -208,7 +208,7 @@ def describe_preparation(request: Request) -> str:
     if not request.deadline.is_over or not request.question.is_single or request.question.is_follow_up:
         return ""
     outgrown = {"searches with sizes that were too small": request.tactics.history.outgrown_seconds}
-    for parts in (outgrown, {name: seconds_in(name) for name in (COMPILATION, REDUCTIONS, WAITING)}):
+    for parts in (outgrown, {name: seconds_in(name) for name in (COMPILATION, REDUCTIONS)}):
         if sum(parts.values()) > max(elapsed / 2, _LEAST_BLAMED_SECONDS):
             name = max(parts, key=parts.__getitem__)
             return TimeSpent(f"; {min(parts[name] / elapsed, 1):.0%} of it went into {name}")

@@ -11,7 +11,7 @@ from dataclasses import dataclass, replace
 from conclave.base.deadline import Deadline, GaveUp, interruptible
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.extras import extra
-from conclave.base.work import Allowance, spending
+from conclave.base.work import Allowance, spending, unmetered
 from conclave.checking.run_engine import run_engine
 from conclave.deciding import budgets
 from conclave.deciding.asking.log import recording
@@ -21,6 +21,7 @@ from conclave.explaining.advice.suggestion import Suggestion
 from conclave.explaining.shrinking.changes import Change
 from conclave.language.model import Model
 from conclave.language.timeouts.budget import EARLY_TIMEOUTS, budget_of, has_unstated_budget
+from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.assumptions import AssumptionKind
 from conclave.semantics.results.cutoffs import CutoffKind, describe_cutoffs
@@ -55,6 +56,8 @@ class AdviceTrial:
         with spending(Allowance(self.work, "a trial of advice")) as deadline:
             with interruptible(deadline):  # binding actors executes their code
                 model = self.suggestion.change.bind(self._failing_model())
+                if self._still_fails(model):
+                    return []
             verdicts = self._check(model, deadline)
         holding = [verdict for verdict in verdicts if verdict.is_proof]
         if deadline.is_over or not holding or any(verdict.vacuous for verdict in verdicts):
@@ -69,6 +72,17 @@ class AdviceTrial:
         traces = [verdict.trace for verdict in self.failed if verdict.trace is not None]
         others = tuple(item for trace in traces for item in _differences(model, trace.model).items())
         return Change(others).bind(model) if others else model
+
+    def _still_fails(self, model: Model) -> bool:
+        """Return whether runs on the tables violate all the properties, which spares the trial its compilation."""
+        if not timing_of(model).has_durations or any(verdict.is_from_settled for verdict in self.failed):
+            return False
+        from conclave.refuting.table_runs.table_runs import TableRuns, Unfit
+
+        names = [verdict.property for verdict in self.failed]
+        with suppress(Unfit), unmetered():  # the check keeps its budget
+            return TableRuns(Request(model, properties=names)).suspects(budgets.TABLE_TRIAL_WORK) >= {*names}
+        return False
 
     def _check(self, model: Model, deadline: Deadline) -> list[Verdict]:
         names = [verdict.property for verdict in self.failed]

@@ -317,13 +317,16 @@ def _shrink_all(
         return result, {}
 
     from conclave.explaining.shrinking.smallest import shrink
+    from conclave.explaining.shrinking.timing_trials import NO_STALL
     from conclave.explaining.shrinking.variant_search import VariantSearch
     from conclave.refuting.clocks.real_runs import is_due_to_rounding
 
     limit = _time_limit(result, deadline)
     seconds = math.inf if limit.remaining is None else max(limit.remaining / 2 - _GRACE_SECONDS, 0)
     is_settled = any(verdict.is_from_settled for verdict in todo)
-    search = VariantSearch(result.model, [v.property for v in todo], seconds if may_search else 0, is_settled)
+    names = [verdict.property for verdict in todo]
+    search = VariantSearch(result.model, names, seconds if may_search else 0, is_settled, result.has_only_runs)
+    search.proofs |= {(NO_STALL, name): proof for name, proof in result.timely_proofs.items()}
     verdicts = {verdict.property: verdict for verdict in result.verdicts}
     diagnoses = {verdict.property: Diagnosis() for verdict in todo}
     for name in diagnoses:

@@ -46,7 +46,8 @@ def shrink(verdict: Verdict, search: VariantSearch) -> tuple[Verdict, Diagnosis]
     # Live runs, and the searches that find runs beyond the horizon, shrink them themselves.
     if Traits.of(search.model).has_live_runs:
         return verdict, Diagnosis()
-    shown, diagnosis = (verdict, Diagnosis()) if verdict.beyond else _simplest(without_detours(verdict), search)
+    simplest = _simplest_by_runs if search.has_only_runs else _simplest
+    shown, diagnosis = (verdict, Diagnosis()) if verdict.beyond else simplest(without_detours(verdict), search)
     return shown, replace(diagnosis, shorter=shorter_with_fewer_nodes(shown, search))
 
 
@@ -63,6 +64,18 @@ def _simplest(verdict: Verdict, search: VariantSearch) -> tuple[Verdict, Diagnos
     if timely is not None and has_stall(best):
         return shown, replace(diagnosis, timing=TrialResult.of_check(describe_change(NO_STALL), [timely]))
     return shown, replace(diagnosis, timing=try_better_timing(best, search))
+
+
+def _simplest_by_runs(verdict: Verdict, search: VariantSearch) -> tuple[Verdict, Diagnosis]:
+    """The tables have shrunk the run. What remains is whether others do without its stall."""
+    found = search.verdict(NO_STALL, verdict.property) if has_stall(verdict) else None
+    timely = None if found is None else _transferred(found, verdict)
+    if timely is not None and is_simpler(timely, verdict):
+        return _compare(verdict, timely)
+    if timely is not None:
+        return verdict, Diagnosis(timing=TrialResult.of_check(describe_change(NO_STALL), [timely]))
+    runs = search.passed_runs(NO_STALL, verdict.property) if has_stall(verdict) else 0
+    return verdict, Diagnosis(timing=TrialResult.of_runs(describe_change(NO_STALL), runs))
 
 
 def _without_stall(verdict: Verdict, search: VariantSearch) -> Verdict | None:

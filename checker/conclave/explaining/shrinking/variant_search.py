@@ -26,10 +26,16 @@ _MEMORY = 256 << 20
 
 
 class VariantSearch:
-    """Searches each variant once, for all of the named properties, in at most ``seconds`` altogether."""
+    """Searches each variant once, for all of the named properties, in at most ``seconds`` altogether.
 
-    def __init__(self, model: Model, names: Sequence[str], seconds: float, is_settled: bool = False) -> None:
+    has_only_runs: the check has compiled nothing, so the variants get only runs on the tables, too.
+    """
+
+    def __init__(
+        self, model: Model, names: Sequence[str], seconds: float, is_settled: bool = False, has_only_runs: bool = False
+    ) -> None:
         self.model = model
+        self.has_only_runs = has_only_runs
         self.is_settled = is_settled
         self.deadline = Deadline(seconds)
         self._names = names
@@ -41,6 +47,9 @@ class VariantSearch:
         self._nodes_allowance = Allowance(budgets.FEWER_NODES_WORK, "the search for a shorter lasso")
         self._is_large = False
         self._results: dict[tuple[Change, str], Sequence[Verdict]] = {}
+        self.proofs: dict[tuple[Change, str], Verdict] = {}
+        """What whole checks of variants have proved already, by property."""
+        self._passed: dict[tuple[Change, str], int] = {}
 
     def verdict(self, variant: Change, name: str, is_smallest: bool = False) -> Verdict | None:
         """Return the verdict on a property of a variant; None if the limits or the model allow no search.
@@ -48,12 +57,18 @@ class VariantSearch:
         Once a variant has had too many states, the others probably do too, and get only random runs. The one that
         ``is_smallest``, without any fault, is searched all the same.
         """
+        if (variant, name) in self.proofs:
+            return self.proofs[variant, name]
         if is_smallest or not self._is_large or (variant, EXPLORER) in self._results:
             found = self._ask(variant, EXPLORER, name)
             if found is None or found.is_final:
                 return found
             self._is_large = True
         return self._ask(variant, SIMULATE, name) if self._is_compiled and not self.is_settled else None
+
+    def passed_runs(self, variant: Change, name: str) -> int:
+        """Return how many runs on the tables of a variant have found no violation, if none has found one."""
+        return self._passed.get((variant, name), 0)
 
     def with_nodes(self, nodes: int, name: str) -> Verdict | None:
         """Return the verdict for another number of nodes. These searches have a budget of their own."""
@@ -70,6 +85,8 @@ class VariantSearch:
         found = self.verdict(variant, name)
         if found is None or not found.is_proof:
             return None
+        if (variant, name) in self.proofs:
+            return found
         with (
             suppress(ConclaveError, GaveUp),
             interruptible(self.deadline),
@@ -116,8 +133,24 @@ class VariantSearch:
                 is_bounded=True,
                 max_states=budgets.SHRINKING_STATES if self._is_compiled else budgets.SHRINKING_STATES_OF_ACTORS,
             )
+            if (engine == SIMULATE or self.has_only_runs) and not self.is_settled:
+                found = self._on_tables(variant, request)
+                if found is not None or self.has_only_runs:
+                    return found or ()
             request = from_settled(request) if self.is_settled else request
             result = call_on_large_stack(lambda: dispatch(request, engine))
             self.deadline.is_interrupted |= result.interrupted and deadline.is_ctrl_c()
             return result.verdicts
         return ()
+
+    def _on_tables(self, variant: Change, request: Request) -> list[Verdict] | None:
+        if not timing_of(request.model).has_durations:
+            return None
+        from conclave.refuting.table_runs.table_runs import TableRuns, Unfit
+
+        with suppress(Unfit):
+            runs = TableRuns(request)
+            found = [*runs.verdicts(budgets.TABLE_TRIAL_WORK, reports_errors=True)]
+            self._passed |= {(variant, name): runs.passed(name) for name in request.properties}
+            return found
+        return None

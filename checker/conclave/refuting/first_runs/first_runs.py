@@ -1,6 +1,6 @@
 """Decides whether a check begins with runs, and says what they add to its result."""
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field
 
@@ -8,8 +8,9 @@ from conclave.base.deadline import OutOfTime, interruptible
 from conclave.base.errors import ModelFault, ModelMistake
 from conclave.base.numerals import plural
 from conclave.base.work import unmetered
+from conclave.deciding import budgets
 from conclave.deciding.asking.ledger import is_finding, report_finding
-from conclave.deciding.asking.log import asking, logged
+from conclave.deciding.asking.log import PlanEntry, asking, logged
 from conclave.deciding.asking.simplest import is_much_shorter
 from conclave.deciding.evidence import Carries, Evidence, RelatedAnswer, SimplerRun
 from conclave.deciding.time_method import Drift, method_of_timed_runs
@@ -39,13 +40,15 @@ class FirstRuns:
 
     sizes: by name, how much of each open size they have used.
     outgrown_int: the size that ``int`` needs in a run, if the first search would lack it; or else 0.
-    leaderless: the steps of each run, if none has had a leader.
+    leaderless: the number of the runs and the steps of the longest, if none has had a leader.
+    are_enough: whether they refute all that is asked, and have met no model error that a search should report.
     """
 
     violations: list[Verdict] = field(default_factory=list)
     sizes: Mapping[str, int] | None = None
     outgrown_int: int = 0
-    leaderless: tuple[int, ...] = ()
+    leaderless: tuple[int, int] | None = None
+    are_enough: bool = False
 
     def evidence(self, result: Run) -> Iterator[Evidence]:
         """A counterexample of the search stays, unless it is a far longer lasso."""
@@ -58,24 +61,31 @@ class FirstRuns:
         is_open = all(verdict.outcome is Outcome.UNKNOWN for verdict in result.verdicts)
         is_open |= "termination" in known and known["termination"].outcome is Outcome.UNKNOWN
         if self.leaderless and is_open and not self.violations:
-            runs = plural(len(self.leaderless), "first run")
-            yield f"no node became leader in {runs} of up to {plural(max(self.leaderless), 'step')}"
+            runs, steps = self.leaderless
+            yield f"no node became leader in {plural(runs, 'first run')} of up to {plural(steps, 'step')}"
 
 
-def take_first_runs(request: Request, engine: str) -> FirstRuns:
-    """Take the runs if the check may be slow, and report each violation at once."""
+def take_first_runs(request: Request, engine: str, before_decisive_runs: Callable[[], object] = bool) -> FirstRuns:
+    """Take the runs if the check may be slow, and report each violation at once.
+
+    before_decisive_runs: is called if they may be enough.
+    """
     found = FirstRuns()
-    if _are_possible(request, engine):
+    if has_first_runs(request, engine):
+        known = request.tactics.last_failure
+        if known is not None and is_finding(request, known) and not request.policy.is_settled:
+            found.violations.append(known)
+            report_finding(request, known)
         # The search reports an invalid model, and the end of the time.
         with suppress(ModelMistake, ModelFault, OutOfTime), asking(_NAME), interruptible(request.deadline), unmetered():
-            if _are_worthwhile(request):
+            if not _take_on_tables(request, engine, found, before_decisive_runs) and _are_worthwhile(request):
                 _take(request, found)
-            if engine != SIMULATE and _may_outgrow_int(request):
+            if engine != SIMULATE and not found.are_enough and _may_outgrow_int(request):
                 _climb(request, found)
     return found
 
 
-def _are_possible(request: Request, engine: str) -> bool:
+def has_first_runs(request: Request, engine: str) -> bool:
     model = request.model
     is_plain_search = engine in (AUTO, EXPLORER, SIMULATE) and not request.options and request.policy.races is None
     if not is_plain_search or request.question.is_follow_up or not Traits.of(model).has_editable_rules:
@@ -113,6 +123,58 @@ def _climb(request: Request, found: FirstRuns) -> None:
     found.outgrown_int = outgrown_int(request.model, _nodes(request.model), found.sizes or {})
 
 
+def _take_on_tables(
+    request: Request, engine: str, found: FirstRuns, before_decisive_runs: Callable[[], object]
+) -> bool:
+    """Return False if the model has no tables. What their runs have found until they noticed that stays."""
+    if not timing_of(request.model).has_durations or request.policy.is_settled:
+        return False
+    from conclave.refuting.table_runs.table_runs import TABLES, TableRuns, Unfit
+
+    with logged(TABLES, request.model) as entry:
+        try:
+            runs = TableRuns(request)
+            entry.answer = "no violation"
+            may_end = engine == AUTO and _may_end_check(request, runs.open)
+            runs.skip(violation.property for violation in found.violations)
+            if may_end:
+                before_decisive_runs()
+            for violation in runs.verdicts(budgets.DECISIVE_TABLE_WORK if may_end else budgets.FIRST_TABLE_WORK):
+                _add(request, found, violation, entry, is_last=may_end and not runs.open)
+            is_refuted = may_end and len(found.violations) == len(request.selection.names)
+            found.are_enough = is_refuted and not runs.meets_model_error(budgets.FIRST_TABLE_WORK)
+        except Unfit as reason:
+            entry.answer = f"not possible, since {reason}"
+            return False
+        entry.states = runs.steps
+        entry.unit = "step"
+
+    if method_of_timed_runs(request).is_by_zones:  # spare room costs single states more than an overflow does
+        found.sizes = runs.used_sizes()
+    if has_leaders(request.model) and not runs.has_leader:
+        found.leaderless = runs.runs, runs.longest_run
+    return True
+
+
+def _may_end_check(request: Request, refutable: set[str]) -> bool:
+    """Without ``--property``, model errors are asked about, too. Whoever has chosen the limits wants their search."""
+    is_narrowed = bool(request.properties) and not request.selection.errors
+    has_own_limits = request.question.wider > 1 or request.tactics.widening_seconds == 0
+    return is_narrowed and not has_own_limits and request.selection.names == refutable != set()
+
+
+def _add(request: Request, found: FirstRuns, violation: Verdict, entry: PlanEntry, is_last: bool = False) -> None:
+    """``is_last``: the check is about to end, and so needs no report of progress."""
+    if is_finding(request, violation) and all(known.property != violation.property for known in found.violations):
+        found.violations.append(violation)
+        entry.answer = f"{len(found.violations)} {violation.sign}"
+        report_finding(request, violation)
+        if not is_last:  # a terminal prints a counterexample with the next such report, which a compilation would delay
+            violated = tuple(known.property for known in found.violations)
+            progress = Progress(request.title, seconds=request.deadline.elapsed, violated=violated, activity=_NAME)
+            request.report_progress(progress)
+
+
 def _take(request: Request, found: FirstRuns) -> None:
     from conclave.refuting.first_runs.sample import sample_of
 
@@ -124,21 +186,12 @@ def _take(request: Request, found: FirstRuns) -> None:
             entry.answer = "not possible"
             return
         for violation in sample.violations():
-            if is_cold and is_finding(request, violation):
-                found.violations.append(violation)
-                entry.answer = f"{len(found.violations)} {violation.sign}"
-                _report(request, found.violations)
+            if is_cold:
+                _add(request, found, violation, entry)
 
         lengths = tuple(len(walk.edges) for walk in sample.walks)
         entry.states = sum(lengths)
         entry.unit = "step"
         found.sizes = sample.used_sizes()
-        found.leaderless = lengths if is_cold and has_leaders(request.model) and not sample.has_leader else ()
-
-
-def _report(request: Request, violations: list[Verdict]) -> None:
-    """A terminal prints a counterexample with the next report of progress, which a compilation would delay."""
-    report_finding(request, violations[-1])
-    violated = tuple(violation.property for violation in violations)
-    progress = Progress(request.title, seconds=request.deadline.elapsed, violated=violated, activity=_NAME)
-    request.report_progress(progress)
+        if is_cold and has_leaders(request.model) and not sample.has_leader:
+            found.leaderless = len(lengths), max(lengths)

@@ -13,7 +13,7 @@ from conclave.deciding.sizes.saturation import with_real_runs
 from conclave.engines.counterexamples.confirm import counts_steps
 from conclave.engines.liveness.resolve import resolve_atoms
 from conclave.language.formulas.formula import Formula, atoms_of, is_ctl
-from conclave.language.properties import Property, Scope, TemporalProperty
+from conclave.language.properties import NO_MODEL_ERROR, Property, Scope, TemporalProperty
 from conclave.language.timers import has_instants
 from conclave.refuting.clocks.real_runs import is_due_to_rounding
 from conclave.refuting.saved.judging import NoViolation, judge
@@ -37,7 +37,7 @@ from conclave.semantics.traces.step_properties import EveryStep, Refinement
 from conclave.semantics.traces.widened_model import has_bound
 
 
-def _invariants_of(request: Request) -> list[Property]:
+def invariants_of(request: Request) -> list[Property]:
     """Return the properties that one state of a run refutes, whatever steps it enables."""
     always = (prop for prop in request.selection.states if prop.scope is Scope.ALWAYS and prop.name != TIME_LIMIT)
     return [prop for prop in always if not isinstance(prop.function, EveryStep | Refinement)]
@@ -57,7 +57,7 @@ def predicates_in(request: Request) -> list[Callable[..., Any]]:
     formulas = (resolve_atoms(request.model, formula) for _, formula in refutable_claims(request))
     atoms = (atom for formula in formulas for atom in atoms_of(formula).values())
     predicates = [atom.predicate for atom in atoms if atom.predicate is not None]
-    return [*(prop.function for prop in _invariants_of(request)), *predicates]
+    return [*(prop.function for prop in invariants_of(request)), *predicates]
 
 
 class Refuter:
@@ -69,7 +69,7 @@ class Refuter:
         self._request = request
         self._stepper = stepper
         model = stepper.model
-        self._invariants = {prop.name: BadStateSearch(stepper, prop) for prop in _invariants_of(request)}
+        self._invariants = {prop.name: BadStateSearch(stepper, prop) for prop in invariants_of(request)}
         self._claims: dict[str, LoopSearch] = {}
         for prop, formula in refutable_claims(request):
             resolved = resolve_atoms(model, formula)
@@ -91,7 +91,7 @@ class Refuter:
                     with suppress(OutOfWork):
                         search.delete_faults()
                 assert search.found is not None
-                yield from self._confirmed(name, partial(self._replayed, name, search.found, None))
+                yield from self._confirmed(partial(self._replayed, name, search.found, None))
 
     def of_loop(self, walk: Walk, start: int) -> Iterator[Verdict]:
         """Yield the temporal properties that the walk violates, if its steps from ``start`` on repeat forever."""
@@ -101,16 +101,15 @@ class Refuter:
             if search.found is not None:
                 del self._claims[name]
             if search.found is not None and search.is_done:
-                yield from self._confirmed(name, partial(self._of_proved_loop, name, search.found))
+                yield from self._confirmed(partial(self._of_proved_loop, name, search.found))
 
-    def _confirmed(self, name: str, confirm: Callable[[], Verdict | None]) -> Iterator[Verdict]:
+    def _confirmed(self, confirm: Callable[[], Verdict | None]) -> Iterator[Verdict]:
         """Yield the violation that ``confirm`` returns, if any, as a finding of random runs."""
         with suppress(NoViolation, ReplayError, ModelFault, UsageError):
             found = confirm()
             if found is not None and found.trace is not None and found.outcome is Outcome.VIOLATED:
-                about = self._verdict(name, Extent(Method.RANDOM_RUNS, steps=len(found.trace)))
                 self.refuted += 1
-                yield replace(found, engine=about.engine, scope=about.scope, extent=about.extent)
+                yield found_by_runs(self._request, found)
 
     def _of_proved_loop(self, name: str, loop: Loop) -> Verdict | None:
         """A replay would prove again that a loop with growing numbers repeats, which takes seconds."""
@@ -123,7 +122,7 @@ class Refuter:
 
         if has_bound(model) or rules_that_choose_collections(lifted, [rule for rule in lifted.rules if rule.is_fair]):
             limit = Limit(LimitKind.WITHIN, "of the model" if has_bound(model) else ANY_SIZE)
-            undecided = self._verdict(name, Extent(Method.RANDOM_RUNS, limits=(limit,)))
+            undecided = _unknown(self._request, name, Extent(Method.RANDOM_RUNS, limits=(limit,)))
             with self._stepper.work.separately(budgets.SHORTENING_STEPS):
                 found = FindingsBeyond(model, self._stepper, undecided).of_loop(loop)
         else:
@@ -136,9 +135,15 @@ class Refuter:
         saved = save(Run(self._stepper.model, "", {}, ()), found)
         return replay_saved(self._request.model, saved, self._request.policy.is_bounded).verdict
 
-    def _verdict(self, name: str, extent: Extent) -> Verdict:
-        """Return an *unknown* about a property."""
-        selection = self._request.selection
-        properties: list[Property | TemporalProperty] = [*selection.states, *(prop for prop, _ in selection.temporal)]
-        prop = next(prop for prop in properties if prop.name == name)
-        return VerdictBuilder(SIMULATE, self._request.model, extent, finds_shortest=False).build(prop, Outcome.UNKNOWN)
+
+def found_by_runs(request: Request, found: Verdict) -> Verdict:
+    """Return a verdict whose run has been replayed, as a finding of random runs."""
+    assert found.trace is not None
+    about = _unknown(request, found.property, Extent(Method.RANDOM_RUNS, steps=len(found.trace)))
+    return replace(found, engine=about.engine, scope=about.scope, extent=about.extent)
+
+
+def _unknown(request: Request, name: str, extent: Extent) -> Verdict:
+    properties: list[Property | TemporalProperty] = [NO_MODEL_ERROR, *request.selection.properties]
+    prop = next(prop for prop in properties if prop.name == name)
+    return VerdictBuilder(SIMULATE, request.model, extent, finds_shortest=False).build(prop, Outcome.UNKNOWN)

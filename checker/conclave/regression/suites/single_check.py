@@ -87,7 +87,8 @@ def single_check(request: Request) -> Run:
 
     Neither the environment nor the speed of other engines has a say in them.
     """
-    single = request.with_question(is_single=True).with_options({})
+    # A recorded ✓ may have taken long, and a ◐ in its place would fail the suite.
+    single = request.with_question(is_single=True, wants_proof=True).with_options({})
     single = single.with_tactics(widening_seconds=None, history=SearchHistory())
     result = run_engine(single.with_resources(has_company=True), AUTO)
     result = replace(result, verdicts=tuple(map(_with_final_stall, result.verdicts)))

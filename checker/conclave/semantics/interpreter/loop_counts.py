@@ -16,11 +16,11 @@ class LoopCounts:
         self._sizes = sizes
         self.needed: dict[str, int] = {}
 
-    def call(self, function: Callable[..., Any], *arguments: Any) -> None:
-        """Call the method of a rule, and count its loops."""
+    def call(self, function: Callable[..., Any], *arguments: Any) -> Any:
+        """Call a method of the model, and count its loops."""
         token = _COUNTS.set(self)
         try:
-            function(*arguments)
+            return function(*arguments)
         finally:
             _COUNTS.reset(token)
 

@@ -46,6 +46,8 @@ class CheckQuestion:
     """Whether it gets all that ``conclave run`` has. No suite or table then compares its states with others."""
     is_interactive: bool = False
     """Whether the output is text, not JSON. Its reader would rather fix a violation than wait for other verdicts."""
+    wants_proof: bool = False
+    """Whether a ◐ counts as a failure, so that it is worth a longer wait."""
 
     def __post_init__(self) -> None:
         validate_wider(self.wider)
@@ -60,6 +62,7 @@ class QuestionFields(TypedDict, total=False):
     is_beside_explorer: bool
     is_single: bool
     is_interactive: bool
+    wants_proof: bool
 
 
 @dataclass(frozen=True)
@@ -149,6 +152,10 @@ class Tactics:
     """The numbers that the explorer saturates. They belong to this very model and these properties."""
     sampled_sizes: Mapping[str, int] | None = field(default=None, compare=False)
     """By name, how much of each open size the first runs of the check have used, if it has taken any."""
+    last_failure: Verdict | None = field(default=None, compare=False)
+    """The violation by a run of an earlier check, which has been replayed in this model."""
+    refuted: frozenset[str] = frozenset()
+    """The properties that the first runs have refuted, and that later runs need not try."""
     outgrown_int: int = 0
     """If positive, a first run has shown that ``int`` needs this size, and that the first search would lack it."""
     known_depth: int | None = None
@@ -167,6 +174,8 @@ class TacticsFields(TypedDict, total=False):
     ends_growth: bool
     gaps: Gaps | None
     sampled_sizes: Mapping[str, int] | None
+    last_failure: Verdict | None
+    refuted: frozenset[str]
     outgrown_int: int
     known_depth: int | None
     has_passed_plain_run: bool
@@ -186,6 +195,8 @@ class Listener:
     """Receives the verdicts of a finished phase, which stand even if the time ends in a later one."""
     on_easier_answer: Callable[[str], None] | None = None
     """Receives a line for each easier scope that has an answer while the check goes on."""
+    before_search: Callable[[], None] | None = None
+    """Is called once the first runs have left something to search."""
     on_overflow: Callable[[Trace], None] | None = None
     """Receives a random run that exceeds an open capacity, before a long search has got that far."""
 
@@ -199,6 +210,7 @@ class ListenerFields(TypedDict, total=False):
     on_verdict: Callable[[Verdict], None] | None
     on_partial_result: Callable[[Run], None] | None
     on_easier_answer: Callable[[str], None] | None
+    before_search: Callable[[], None] | None
     on_overflow: Callable[[Trace], None] | None
 
 

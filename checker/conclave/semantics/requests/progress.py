@@ -41,6 +41,8 @@ class Progress:
     """Whether the counts depend on the speed of the machine, so that no verdict may depend on them."""
     activity: str = ""
     """The current activity of an engine that counts no states."""
+    question: str = ""
+    """The earlier question that has its turn. The counts are those of the user's, which waits meanwhile."""
     left_out: frozenset[str] = frozenset()
     """The properties that turned out not to be checked in this configuration."""
     is_promising: bool = False

@@ -28,6 +28,12 @@ class TrialResult(Statement):
         return [cls._made(as_sentence(f"{change}, {verdict.property} fails, too"), None) for verdict in failing]
 
     @classmethod
+    def of_runs(cls, change: str, runs: int) -> list[TrialResult]:
+        """State that so many random runs of a changed model have all satisfied the property."""
+        text = f"{change}, there is no violation in {plural(runs, 'random run')}"
+        return [cls._made(as_sentence(text), None)] if runs else []
+
+    @classmethod
     def of_shorter_run(cls, change: str, verdict: Verdict) -> list[TrialResult]:
         """State the length of a counterexample in a changed model."""
         if verdict.outcome is not Outcome.VIOLATED or verdict.trace is None:

@@ -2,7 +2,7 @@
 
 from collections.abc import Mapping
 from enum import Enum
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from conclave.base.exact import Time
 from conclave.base.numerals import plural
@@ -10,9 +10,6 @@ from conclave.language.model import Model
 from conclave.language.timeouts.parameters import LONGEST_STALL, SLOW_LINKS
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.units import time_unit_of
-
-if TYPE_CHECKING:
-    from conclave.semantics.results.outage import Failover
 
 
 class Delays(NamedTuple):
@@ -40,12 +37,9 @@ class WeakerAnswer(NamedTuple):
 class TrialKind(Enum):
     """What a ``Trial`` counts, the strongest first. Each value has the noun, and the words around its count."""
 
-    SETTLED = "settled cluster", ""
-    SETTLED_WITHOUT_STALL = "settled cluster", "without stalls "
     RACES = "race", "with up to {}"
     RUNS_WITH_STALL = "random run", "in {} with a stall"
     RUNS_WITH_FAULT = "random run", "in {} with a fault"
-    RACES_WITHOUT_STALL = "race", "with up to {} and no stall"
     RUNS_WITHOUT_FAULT = "random run", "in {} without a fault"
 
 
@@ -55,24 +49,13 @@ class Trial(NamedTuple):
     kind: TrialKind
     amount: int
     bounds: str = ""
-    """The conditions of the bounds that have cut its runs short; from a settled cluster, all limits of the proof."""
-    failover: Failover | None = None
-    unit: str | None = None
-    """That of the failover time."""
-
-    @property
-    def is_from_settled(self) -> bool:
-        return self.kind in (TrialKind.SETTLED, TrialKind.SETTLED_WITHOUT_STALL)
+    """The conditions of the bounds that have cut its runs short."""
 
     def as_dict(self) -> dict[str, object]:
-        figure = {} if self.failover is None else {"without_leader": self.failover.as_dict()}
-        return {"kind": self.kind.name.lower(), "count": self.amount, **figure}
+        return {"kind": self.kind.name.lower(), "count": self.amount}
 
     def __str__(self) -> str:
         noun, words = self.kind.value
-        if self.is_from_settled:
-            time = self.failover and f" (longest time without a leader: {self.failover.text_in(self.unit)})"
-            return f"holds {words}{self.bounds}{time or ''}"
         within = f" while {self.bounds}" if self.bounds else ""
         return f"no violation {words.format(plural(self.amount, noun))}{within}"
 

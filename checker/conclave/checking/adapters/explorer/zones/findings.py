@@ -184,7 +184,8 @@ class ZoneFindings:
 
     def decide(self, walks: PiecesAhead[list[Visit]], ahead: JobsAhead) -> None:
         """Audit a complete search with the walks, and decide the remaining properties on its graph."""
-        runs = ZoneRuns(ZoneGraph(self.search), self._model, self._conditions, self._is_last)
+        is_default = self._request.policy.may_postpone_proofs  # suites record the figure
+        runs = ZoneRuns(ZoneGraph(self.search), self._model, self._conditions, self._is_last, is_default)
         if self._is_last:
             self._prepare_figure(runs, ahead)
             audit_dead_values(self._space, self._model)

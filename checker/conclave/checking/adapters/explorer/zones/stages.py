@@ -13,12 +13,10 @@ from conclave.checking.adapters.explorer.zones.findings import MANY_ZONES
 from conclave.checking.race_limit import trials_of
 from conclave.deciding.asking.ahead import JobsAhead
 from conclave.deciding.asking.ledger import report_finding
-from conclave.deciding.asking.log import logged_search
 from conclave.deciding.decision import decide, has_run
 from conclave.deciding.evidence import Tried
 from conclave.engines.zones.search import Approximation
 from conclave.semantics.requests.request import Request
-from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.verdict import Run, Stop
 from conclave.semantics.results.weaker import Trial
 
@@ -52,11 +50,11 @@ class StagedCheck(ZoneCheck):
         tried = [Tried(name, trial) for name, trial in trials.items()]
         return decide(result, tried)
 
-    def stages(self, is_logged: bool = False) -> Iterator[Run]:
+    def stages(self) -> Iterator[Run]:
         """Yield a result after each stage, and whenever a property fails within one."""
         go_on = super().run
         while True:
-            result = logged_search(EXPLORER, lambda _: go_on(), self._request) if is_logged else go_on()
+            result = go_on()
             yield without_dead_rules(result) if self._search.omits_races else result
             if self._is_paused:
                 continue

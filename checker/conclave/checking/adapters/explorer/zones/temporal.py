@@ -8,19 +8,21 @@ A claim with probability 1 is not violated by a loop that chance ends (``engines
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace
-from functools import cached_property
+from functools import cached_property, partial
 from typing import TYPE_CHECKING, Any
 
 import numpy as np
 
-from conclave.base.deadline import Cause
+from conclave.base.deadline import Cause, OutOfTime, under_deadline
 from conclave.base.stopwatch import activity
 from conclave.base.text import Text
+from conclave.base.work import Allowance, spending
 from conclave.checking.adapters.explorer.zones.ahead import PiecesAhead
 from conclave.checking.adapters.explorer.zones.horizon import Horizon
 from conclave.checking.adapters.explorer.zones.outages import Outages
 from conclave.checking.verdicts.excused_recovery import can_elect_after_loss
 from conclave.checking.verdicts.temporal import as_unlucky, valuation_of, with_vacuity, witness_of
+from conclave.deciding import budgets
 from conclave.deciding.violations import confirm_violation, formula_errors
 from conclave.engines.counterexamples.confirm import premise_of, reachability_goal
 from conclave.engines.liveness.ctl import exists_until
@@ -133,6 +135,18 @@ def _asked(formula: Formula) -> Iterator[Sequence[Formula]]:
             yield [] if shape.trigger is None else [shape.trigger]
 
 
+def _if_affordable(find: Callable[[], Failover], zones: ZoneGraph) -> Failover | None:
+    work = budgets.FAILOVER_WORK + budgets.FAILOVER_WORK_PER_ZONE * zones.search.fields.stored
+    allowance = Allowance(work, "the search for the failover time")
+    try:
+        with spending(allowance) as deadline, under_deadline(deadline):
+            return find()
+    except OutOfTime:
+        if not allowance.is_spent():
+            raise
+        return None
+
+
 class _AtHorizon(Exception):
     """A violation may lie beyond the horizon, to which ``trace`` leads."""
 
@@ -155,9 +169,19 @@ class UnluckyLoop(Undecided):
 
 
 class ZoneRuns:
-    """Decides temporal properties on the graph of a complete search, or raises ``Undecided``."""
+    """Decides temporal properties on the graph of a complete search, or raises ``Undecided``.
 
-    def __init__(self, zones: ZoneGraph, model: Model, conditions: Conditions, wants_figure: bool = True) -> None:
+    may_lack_figure: whether a proof of recovery may come without a failover time that is slow to find.
+    """
+
+    def __init__(
+        self,
+        zones: ZoneGraph,
+        model: Model,
+        conditions: Conditions,
+        wants_figure: bool = True,
+        may_lack_figure: bool = False,
+    ) -> None:
         self._wants_figure = wants_figure
         space = self._space = zones.space
         self.zones = zones
@@ -173,9 +197,10 @@ class ZoneRuns:
         outages = self.outages = Outages(zones, model)
         is_exact = not self.at_horizon.any() and not space.system.may_miss_horizon and not zones.search.omits_races
         is_folded = space.automaton.is_folded
-        self.figure = PiecesAhead(
-            _FAILOVER, lambda _: outages.upper_bound() if is_folded else outages.failover(is_exact)
-        )
+        find = outages.upper_bound if is_folded else partial(outages.failover, is_exact)
+        # The questions about ties and about isolation need the figure.
+        is_optional = may_lack_figure and not self._ties.any() and not variant_of(model).counts_isolation
+        self.figure = PiecesAhead(_FAILOVER, lambda _: _if_affordable(find, zones) if is_optional else find())
 
         occasions = _occasions(space.system)
         wanted = [space.system.compile_predicate(one.__name__, one) for one in occasions]
@@ -300,7 +325,7 @@ class ZoneRuns:
             return None
         with activity(_FAILOVER):
             (figure,) = self.figure.results()
-        if figure.excludes_ties:
+        if figure is not None and figure.excludes_ties:
             self._require_avoidable_ties()
         return figure
 

@@ -1,4 +1,4 @@
-"""Asks the compiler whether it accepts a model, before a terminal shows a run that was found during the search.
+"""Asks the compiler whether it accepts a model, before a run is shown or ends a check that has not compiled it.
 
 The interpreter also runs what the compiler refuses, and a check compiles its temporal properties only after the search.
 """
@@ -52,6 +52,10 @@ class Acceptance:
             except _TooEarly:
                 self._too_little_work = work
         return bool(self._answer)
+
+    def is_refused(self) -> bool:
+        """Like ``is_certain``. A model that is too large to tell is not refused."""
+        return not self.is_certain() and self._answer is not None
 
     def _compile(self) -> None:
         from conclave.engines.liveness.resolve import resolve_atoms
