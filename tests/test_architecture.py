@@ -207,7 +207,7 @@ PARTS = {
         "asking timing sizes lifted violations"
     ),
     "checking": (
-        "engine acceptance tick_features race_limit settled_start sizing verdicts dispatch quantitative beyond further "
+        "engine tick_features race_limit settled_start sizing verdicts dispatch quantitative beyond further "
         "scopes plan agenda drift timed_cluster zone_checkpoint run_engine isolated_failover adapters settings "
         "verify_certificate"
     ),

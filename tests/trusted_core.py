@@ -84,7 +84,7 @@ _SIZES = "The search notices an overflow by itself, and a ◐ names each bound t
 _WORDS = "It returns only words."
 
 DOORS = {
-    "refuting/first_runs/first_runs.py": Door("take_first_runs FirstRuns", f"{_RUNS} {_SIZES}"),
+    "refuting/first_runs/first_runs.py": Door("take_first_runs", f"{_RUNS} {_SIZES}"),
     "refuting/walks/look.py": Door("look_beyond has_near_bound report_on_walks start_compiled_runs", _RUNS),
     "refuting/timed/silent_link.py": Door("silent_link start_silent_link", _RUNS),
     "refuting/shared_counterexamples.py": Door("shared_counterexamples refutations", _RUNS),

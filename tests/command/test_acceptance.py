@@ -5,9 +5,10 @@ import sys
 import pytest
 
 from conclave import Election, Map, Model, Optional, Range, Var, rule, when
-from conclave.checking.acceptance import Acceptance
-from conclave.command import acceptance, progress
+from conclave.command import progress
 from conclave.command.main import main
+from conclave.refuting.first_runs import acceptance
+from conclave.refuting.first_runs.acceptance import Acceptance
 from conclave.semantics.compiler.checks import mistakes_in_source
 from conclave.semantics.requests.progress import Progress
 

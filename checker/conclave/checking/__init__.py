@@ -4,7 +4,7 @@ Start with ``plan.py``, which lists the questions of a check, and ``agenda/table
 ``run_engine.py`` is the entry point, and ``_check_in_steps`` there has the steps in a row. A check goes this way:
 
 1. ``refuting/first_runs/`` takes random runs, which find most bugs and the first sizes. If they refute all that is
-   asked, and the compiler accepts the model (``acceptance.py``), the check ends here.
+   asked, the check ends here.
 2. ``dispatch.py`` puts the user's question to an engine (``engine.py``, ``adapters/``), and ``sizing.py`` repeats it
    until the sizes suffice. ``verdicts/`` words its findings, and ``quantitative/`` adds bounds and probabilities.
    ``tick_features.py`` tells an *unknown* why not by zones.

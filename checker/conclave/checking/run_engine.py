@@ -16,17 +16,16 @@ from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
-from conclave.base.deadline import ENDINGS, Cause, interruptible
+from conclave.base.deadline import ENDINGS, Cause
 from conclave.base.errors import UsageError
 from conclave.base.outputs import check_output, deferring_failures
 from conclave.base.stack import on_large_stack
-from conclave.base.stopwatch import activity, recording_activities
+from conclave.base.stopwatch import recording_activities
 from conclave.base.work import recording_backstops
 from conclave.checking.agenda.agenda import Agenda
 from conclave.checking.dispatch import dispatch
 from conclave.checking.engine import engines
 from conclave.checking.plan import follow_plan, with_stale_leader
-from conclave.deciding.asking.ahead import Job, JobsAhead, key_of
 from conclave.deciding.asking.backstops import with_notes_on
 from conclave.deciding.asking.follow_up import Ask
 from conclave.deciding.asking.ledger import Ledger
@@ -42,7 +41,7 @@ from conclave.language.diagnostics.warnings import sorted_warnings, warnings_of
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.timeouts.parameters import SLOW_LINKS
 from conclave.language.timeouts.timing import timing_of
-from conclave.refuting.first_runs.first_runs import FirstRuns, take_first_runs
+from conclave.refuting.first_runs.first_runs import take_first_runs
 from conclave.semantics.compiler.prepared import storing
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.request import Request
@@ -134,7 +133,7 @@ def _check_in_steps(request: Request, name: str, runner: Runner) -> Run:
         return _explain_unknowns(follow_plan(request, name, dispatch, run_engine), request, name)
 
     # Sample.
-    first_runs = _sample(request, name)
+    first_runs = take_first_runs(request, name)
     refuted = frozenset(violation.property for violation in first_runs.violations)
     request = request.with_tactics(
         sampled_sizes=first_runs.sizes, outgrown_int=first_runs.outgrown_int, refuted=refuted
@@ -158,26 +157,6 @@ def _check_in_steps(request: Request, name: str, runner: Runner) -> Run:
     if request.model.parameters.get(SLOW_LINKS):
         result = with_stale_leader(request, result, dispatch)
     return _explain_unknowns(result, request, name)
-
-
-def _sample(request: Request, name: str) -> FirstRuns:
-    """Python also runs what the compiler refuses, so the first runs end no check of such a model."""
-
-    def is_refused() -> bool:
-        from conclave.checking.acceptance import Acceptance
-
-        return Acceptance(request.model, request.properties).is_refused()
-
-    def ask_compiler() -> None:
-        ahead.start(Job(key_of("compiler", request.model), request.model, is_refused))
-
-    with JobsAhead.of(request) as ahead:
-        first_runs = take_first_runs(request, name, ask_compiler)
-        if first_runs.are_enough:
-            with activity("compilation"), interruptible(request.deadline):
-                answer = ahead.answer(key_of("compiler", request.model))
-                first_runs.are_enough = not (is_refused() if answer is None else answer)
-    return first_runs
 
 
 def _check_scope(name: str, scope: Request, ask: Ask, folded: FoldedSearch) -> Run:

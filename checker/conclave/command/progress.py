@@ -4,7 +4,7 @@ Engines report through two callbacks of a ``Request``, one for progress and one 
 chooses what receives them: on a terminal, a status line that is overwritten, with counterexamples above it; otherwise a
 line every ten seconds; with ``--json``, nothing. Progress goes to standard error. The display remembers which
 counterexamples it has printed, so that the final report does not repeat them. It prints none before the compiler has
-accepted the model (``checking/acceptance.py``).
+accepted the model (``refuting/first_runs/acceptance.py``).
 """
 
 import os

@@ -211,12 +211,12 @@ def _check_and_print(
     args: argparse.Namespace, limits: ExpressionLimits, on_result: Callable[[Run], None], times: Callable[[], _Times]
 ) -> int:
     """Load the model, check it, complete the result, and write it out. Return the exit status."""
-    from conclave.checking.acceptance import Acceptance
     from conclave.command.last_failure import try_last_failure
     from conclave.command.progress import load_kernels, progress_display
     from conclave.deciding.asking.runner import Runner
     from conclave.language.parameter_text import instantiate, parse_parameters
     from conclave.loading.find_model import find_model, violated_by_mistake
+    from conclave.refuting.first_runs.acceptance import Acceptance
     from conclave.semantics.requests.memory_limit import default_memory, parse_memory
 
     deadline = Deadline(args.seconds)

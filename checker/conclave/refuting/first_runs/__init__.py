@@ -1,7 +1,8 @@
 """The first step of a single check: random runs, before anything is compiled.
 
-``first_runs.py`` is the entry point. It takes them on the tables (``refuting/table_runs/``) if the model has any. The
-other files take a few runs in the interpreter for the rest.
+``first_runs.py`` is the entry point. It takes them on the tables (``refuting/table_runs/``) if the model has any.
+``acceptance.py`` keeps them from ending the check of a model that the compiler refuses. The other files take a few runs
+in the interpreter for a model without tables.
 
 ``sample.py`` takes the runs, ``orderly.py`` chooses the steps of those that soon
 repeat themselves, and ``refuting.py`` turns them into confirmed counterexamples. The runs are seeded and limited by

@@ -1,4 +1,8 @@
-"""Decides whether a check begins with runs, and says what they add to its result."""
+"""Decides whether a check begins with runs, and says what they add to its result.
+
+Start with ``take_first_runs``. The runs are taken on the tables, or else in the interpreter. Those on the tables may
+refute all that is asked, and then no search follows.
+"""
 
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import suppress
@@ -7,8 +11,10 @@ from dataclasses import dataclass, field
 from conclave.base.deadline import OutOfTime, interruptible
 from conclave.base.errors import ModelFault, ModelMistake
 from conclave.base.numerals import plural
+from conclave.base.stopwatch import activity
 from conclave.base.work import unmetered
 from conclave.deciding import budgets
+from conclave.deciding.asking.ahead import Job, JobsAhead, key_of
 from conclave.deciding.asking.ledger import is_finding, report_finding
 from conclave.deciding.asking.log import PlanEntry, asking, logged
 from conclave.deciding.asking.simplest import is_much_shorter
@@ -65,11 +71,30 @@ class FirstRuns:
             yield f"no node became leader in {plural(runs, 'first run')} of up to {plural(steps, 'step')}"
 
 
-def take_first_runs(request: Request, engine: str, before_decisive_runs: Callable[[], object] = bool) -> FirstRuns:
+def take_first_runs(request: Request, engine: str) -> FirstRuns:
     """Take the runs if the check may be slow, and report each violation at once.
 
-    before_decisive_runs: is called if they may be enough.
+    Python also runs what the compiler refuses, so they are not enough for such a model.
     """
+
+    def is_refused() -> bool:
+        from conclave.refuting.first_runs.acceptance import Acceptance
+
+        return Acceptance(request.model, request.properties).is_refused()
+
+    def ask_compiler() -> None:
+        ahead.start(Job(key_of("compiler", request.model), request.model, is_refused))
+
+    with JobsAhead.of(request) as ahead:
+        found = _take_all(request, engine, ask_compiler)
+        if found.are_enough:
+            with activity("compilation"), interruptible(request.deadline):
+                answer = ahead.answer(key_of("compiler", request.model))
+                found.are_enough = not (is_refused() if answer is None else answer)
+    return found
+
+
+def _take_all(request: Request, engine: str, before_decisive_runs: Callable[[], object]) -> FirstRuns:
     found = FirstRuns()
     if has_first_runs(request, engine):
         known = request.tactics.last_failure
