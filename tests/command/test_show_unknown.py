@@ -70,13 +70,14 @@ def command_after(typed: str, result: Run) -> str:
 def test_the_reason_and_the_strongest_findings_are_said_once() -> None:
     tried = Trial(TrialKind.RUNS_WITHOUT_FAULT, 900), Trial(TrialKind.RUNS_WITH_STALL, 500)
     result = unknown(weaker=(WITH_TWO_NODES, WITHOUT_STALLS), tried=tried)
+    found = "holds without stalls (up to term 3); holds with n=2; no violation in 500 random runs with a stall"
     assert lines_of(result) == [
-        "? uniqueness unknown: out of time",
-        "holds without stalls (up to term 3); holds with n=2; no violation in 500 random runs with a stall",
-        "? termination unknown, for the same reason",
-        "holds without stalls (up to term 3); holds with n=2; no violation in 500 random runs with a stall",
-        "? recovery unknown, for the same reason",
-        "holds without stalls (up to term 3); holds with n=2; no violation in 500 random runs with a stall",
+        f"? uniqueness unknown, but {found}",
+        "the rest is open: out of time",
+        f"? termination unknown, but {found}",
+        "the rest is open for the same reason",
+        f"? recovery unknown, but {found}",
+        "the rest is open for the same reason",
         "? 6 further checks are unknown, too",
     ]
     whole = " ".join(lines_of(result, verbose=True))
@@ -85,7 +86,7 @@ def test_the_reason_and_the_strongest_findings_are_said_once() -> None:
 
 def test_the_length_of_a_stall_has_its_unit() -> None:
     result = unknown(weaker=(WeakerAnswer({"longest_stall": 2}, True, ""),))
-    assert lines_of(replace(result, model=find_model("raft-timed")()))[1] == "holds for stalls up to 2 ms"
+    assert lines_of(replace(result, model=find_model("raft-timed")()))[0].endswith("holds for stalls up to 2 ms")
 
 
 def beside_violation(stop: Stop) -> Run:
