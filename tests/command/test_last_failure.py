@@ -42,7 +42,7 @@ def test_it_still_fails_and_needs_no_other(run, monkeypatch):
 
 
 def test_it_is_gone_if_its_steps_do_no_harm(run):
-    status, said = run(source("def term_of(self, i): return i"))
+    status, said = run(source("def term_of(self, i): return i if self.is_leader(i) else 0"))
     assert status == 0 and said.startswith("after the edit, the last counterexample to uniqueness is gone: its")
 
 

@@ -81,7 +81,7 @@ def test_the_reason_and_the_strongest_findings_are_said_once() -> None:
         "? 6 further checks are unknown, too",
     ]
     whole = " ".join(lines_of(result, verbose=True))
-    assert all(words in whole for words in ("7 zones", SMALLER, "n=2", "and more", "1 race"))
+    assert all(words in whole for words in ("7 zones", SMALLER, "n=2", "and more", "900 random runs"))
 
 
 def test_the_length_of_a_stall_has_its_unit() -> None:
