@@ -1,6 +1,8 @@
 """Timed runs that end in a loop refute liveness, and an unknown counts those that do not."""
 
 from collections import Counter
+from itertools import islice
+from unittest.mock import Mock
 
 import pytest
 
@@ -16,6 +18,7 @@ from conclave.deciding.time_method import time_method
 from conclave.refuting.first_runs.refuting import refutable_claims
 from conclave.refuting.saved.replaying import replay_saved
 from conclave.refuting.saved.saved_run import save
+from conclave.refuting.table_runs import table_runs
 from conclave.refuting.timed.timed_runs import TimedRuns
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome, Run
@@ -167,13 +170,16 @@ def test_bad_luck_refutes_no_claim_with_probability_1():
     assert not found(Unlucky(), properties=["termination"])
 
 
-def test_runs_with_fewer_nodes_follow(monkeypatch):
+@pytest.mark.parametrize("has_tables", [True, False])
+def test_runs_with_fewer_nodes_follow(monkeypatch, has_tables):
     monkeypatch.setattr(budgets, "FIRST_TIMED_RUN_STEPS", 1_000)
     monkeypatch.setattr(budgets, "TIMED_STEPS_WITH_LASSOS", 5_000)
+    if not has_tables:
+        monkeypatch.setattr(table_runs, "layout_of", Mock(side_effect=table_runs.Unfit("a test says so")))
     source = edited(SOURCE.format(guard="True"), "1 - i", "(i + 1) % self.n")
     source = edited(source, "when(not self", "when(self.n != 3 and not self")
     request = Request(define(source)["Beats"](n=4), properties=["termination"])
-    reports = [*RANDOM_RUNS.search(request, None)]
+    reports = [*islice(RANDOM_RUNS.search(request, None), 4)]  # those on the tables go on while the check does
     assert [report.line for report in reports if report.line] == ["with n=3: termination is violated"]
     assert not any(report.answers for report in reports)
 
