@@ -21,6 +21,12 @@ def cache_directory() -> Path:
     return Path(os.devnull, "conclave")  # nothing can be stored there
 
 
+def last_run_path(model: str = "") -> Path:
+    """Return the file for the last counterexample in the working directory: that of a model, or else of any."""
+    name = os.fsencode(Path.cwd()) + (b"\0" + os.fsencode(model) if model else b"")
+    return cache_directory() / "last-runs" / hashlib.sha256(name).hexdigest()[:32]
+
+
 def read_cached(path: Path) -> bytes | None:
     """Return the cached content, or None unless it is intact and owned by this user."""
     if has_link(path):

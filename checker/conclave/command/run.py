@@ -211,7 +211,7 @@ def _check_and_print(
     args: argparse.Namespace, limits: ExpressionLimits, on_result: Callable[[Run], None], times: Callable[[], _Times]
 ) -> int:
     """Load the model, check it, complete the result, and write it out. Return the exit status."""
-    from conclave.command.last_failure import try_last_failure
+    from conclave.base.cache import last_run_path
     from conclave.command.progress import load_kernels, progress_display
     from conclave.deciding.asking.runner import Runner
     from conclave.language.parameter_text import instantiate, parse_parameters
@@ -294,7 +294,9 @@ def _check_and_print(
 
             validate_count(request, args.engine or AUTO, args.counterexamples)
         # The result for a script must not depend on earlier checks, and the last run may lie outside a chosen scope.
-        if not (args.json or args.settled or args.bounded):
+        if not (args.json or args.settled or args.bounded) and last_run_path(request.name).exists():
+            from conclave.command.last_failure import try_last_failure
+
             request = request.with_tactics(last_failure=try_last_failure(request, args.engine or AUTO))
         runner = Runner(request)
         with runner.in_charge():

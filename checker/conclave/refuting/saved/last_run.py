@@ -3,15 +3,13 @@
 Each model's own last one is kept, too, for the check after an edit.
 """
 
-import hashlib
 import json
-import os
 import re
 from collections.abc import Iterable
 from contextlib import suppress
 from pathlib import Path
 
-from conclave.base.cache import cache_directory, evict, has_link, read_cached, write_cached
+from conclave.base.cache import evict, has_link, last_run_path, read_cached, write_cached
 from conclave.base.errors import ConclaveError, UsageError
 from conclave.refuting.saved.saved_run import SavedRun, has_counterexample, parse_saved_run, save
 from conclave.semantics.results.verdict import Run, Verdict
@@ -26,8 +24,8 @@ def keep_last_run(result: Run, verdict: Verdict) -> bool:
     """Keep the counterexample of a verdict in place of the previous one, and return whether that succeeded."""
     if not has_counterexample(verdict):
         return False
-    path = _path()
-    own_path = _path(result.name)
+    path = last_run_path()
+    own_path = last_run_path(result.name)
     is_new = read_cached(own_path) is None
     with suppress(ConclaveError, ReplayError):
         content = save(result, verdict).text().encode()
@@ -45,7 +43,7 @@ def keep_last_run(result: Run, verdict: Verdict) -> bool:
 
 def read_last_run() -> SavedRun:
     """Raise ``UsageError`` if there is none."""
-    content = read_cached(_path())
+    content = read_cached(last_run_path())
     if content is not None:
         with suppress(ValueError):  # another version has written it
             return parse_saved_run(json.loads(content))
@@ -57,7 +55,7 @@ def read_last_run() -> SavedRun:
 
 def read_last_failure(model: str, sources: Iterable[Path]) -> SavedRun | None:
     """Return the last counterexample of a model, if one of its files was saved since. May raise ``OSError``."""
-    path = _path(model)
+    path = last_run_path(model)
     content = read_cached(path)
     if content is not None and any(source.stat().st_mtime_ns > path.stat().st_mtime_ns for source in sources):
         with suppress(ValueError):
@@ -66,10 +64,5 @@ def read_last_failure(model: str, sources: Iterable[Path]) -> SavedRun | None:
 
 
 def forget_last_failure(model: str) -> None:
-    if not has_link(path := _path(model)):
+    if not has_link(path := last_run_path(model)):
         path.unlink(missing_ok=True)
-
-
-def _path(model: str = "") -> Path:
-    name = os.fsencode(Path.cwd()) + (b"\0" + os.fsencode(model) if model else b"")
-    return cache_directory() / "last-runs" / hashlib.sha256(name).hexdigest()[:32]
