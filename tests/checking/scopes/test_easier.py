@@ -137,7 +137,7 @@ def test_shorter_pauses_are_not_called_stalls() -> None:
     result, lines = checked(FOLDS(pauses=1, slow_links=0), longest=551, is_endless=False)
     text = verdicts_text(result)
     assert lines[0].startswith("for pauses up to 551: ")
-    assert "for pauses up to 551" in text and "stalls" not in text
+    assert "holds for pauses up to 551" in text and "stalls" not in text
 
 
 def test_a_remedy_names_a_parameter_once() -> None:
