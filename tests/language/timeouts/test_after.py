@@ -25,9 +25,9 @@ NUMBERS = count()
 
 @pytest.fixture
 def load(tmp_path):
-    def load(body):
+    def load(body, before=""):
         file = tmp_path / f"clocked_{next(NUMBERS)}.py"
-        file.write_text(HEAD + body)
+        file.write_text(before + HEAD + body)
         return find_model(str(file))
 
     return load
@@ -213,3 +213,33 @@ def test_the_engine_that_is_advised_for_too_many_ticks_answers(tmp_path):
     question = {"properties": "uniqueness", "latency": 100_001, "resolution": 1}
     assert "--engine every-n" in check(str(path), engine="explorer", **question).verdict("uniqueness").reason
     assert check(str(path), engine="every-n", **question).verdict("uniqueness").is_proof
+
+
+RECORD = """\
+from itertools import count
+from typing import NamedTuple
+
+CALLS = count()
+
+class Entry(NamedTuple):
+    root: int
+    cost: int
+    age: int
+
+    def penalty(self):
+        return 5 * self.cost
+
+"""
+BEST = "\n    best = Map(Election.Node, Entry)\n"
+
+
+def test_a_duration_that_reads_a_field_is_tried_on_few_records(load):
+    cls = load(BEST + waiting("after=lambda m, i: 0 * next(CALLS) + 100 + 20 * min(m.best[i].age, 3)"), RECORD)
+    assert timing_of(cls(n=1)).resolution == 20
+    assert next(cls.wait.__globals__["CALLS"]) < 500
+
+
+def test_a_field_that_only_a_method_of_its_record_reads_counts_for_the_tick(load):
+    after = "after=lambda m, i: 100 + 20 * min(m.best[i].age, 3) + min(m.best[i].penalty(), 10)"
+    cls = load(BEST + waiting(after), RECORD)
+    assert timing_of(cls(n=1)).resolution == 5

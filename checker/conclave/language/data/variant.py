@@ -9,7 +9,7 @@ A bound model is determined by its class, its parameters, its open sizes (``size
 To add a variant, add a field, and read it with ``variant_of``. Copies, caches and worker processes then respect it.
 """
 
-from collections.abc import Hashable, Mapping
+from collections.abc import Callable, Hashable, Mapping
 from contextvars import ContextVar
 from dataclasses import dataclass, replace
 from fractions import Fraction
@@ -186,6 +186,16 @@ def memo_of(model: object) -> dict[Hashable, Any]:
     """Return a table that a model shares with all its copies, also while they are being bound."""
     memo: dict[Hashable, Any] = vars(model).setdefault("__memo__", _COPIED_MEMO.get({}))
     return memo
+
+
+def once_for_copies[*A, R](model: object, function: Callable[[*A], R], *arguments: *A) -> R:
+    """Call a function that reads only the source of a model, unless one of its copies has done so."""
+    memo = memo_of(model)
+    key = function, arguments
+    if key not in memo:
+        memo[key] = function(*arguments)
+    result: R = memo[key]
+    return result
 
 
 def with_clocks[M](model: M, clocks: ClockSetting | None) -> M:

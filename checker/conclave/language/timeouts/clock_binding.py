@@ -20,7 +20,7 @@ from conclave.language.data.domains import Bool, Domain, Map, as_domain
 from conclave.language.data.lifted_bounds import is_lifted, is_saturated
 from conclave.language.data.sizes import INITIAL_SIZE
 from conclave.language.data.types import INSTANT, FifoType, IntType, MapType, Type
-from conclave.language.data.variant import Variant, copy_model, variant_of
+from conclave.language.data.variant import Variant, copy_model, once_for_copies, variant_of
 from conclave.language.diagnostics.source_positions import as_mistake
 from conclave.language.faults.party_crashes import crash_rules
 from conclave.language.network import FIFO, Network
@@ -472,6 +472,10 @@ def _can_empty_working_link(model: Any) -> bool:
     restarts = model.parameters.get("restarts") or any(rule.name.startswith("restart") for rule in crash_rules(model))
     if restarts or {"heal", "reconnect_party"} & active_repairs(model):
         return True
+    return once_for_copies(model, _mentions_emptying, cls)
+
+
+def _mentions_emptying(cls: type) -> bool:
     names = names_in_user_code(cls)
     return any(name in names or is_mentioned(cls, name) for name in ("drop", "disconnect", "break_link"))
 

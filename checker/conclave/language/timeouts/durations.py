@@ -20,11 +20,11 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 from conclave.base.errors import ModelMistake
 from conclave.base.exact import exact
 from conclave.language.classes.bytecode import functions_of, is_environment_class, is_plain_arithmetic, named_integers
-from conclave.language.classes.referenced_names import names_in, reachable
+from conclave.language.classes.referenced_names import names_in, reachable, reachable_names
 from conclave.language.data import types
 from conclave.language.data.expressions import Expression, evaluate
 from conclave.language.data.types import Plain, Type
-from conclave.language.data.variant import SIZES, VARIANT, memo_of
+from conclave.language.data.variant import SIZES, VARIANT, memo_of, once_for_copies
 from conclave.language.params import UNLIMITED, PerNodeParameter
 from conclave.language.steps import Argument
 
@@ -156,9 +156,10 @@ def possible_durations(
         return duration
 
     def listed(numbers: Sequence[int]) -> PossibleDurations:
+        sampling = _Sampling(tuple(numbers), once_for_copies(model, _names_behind, type(model), after))
         if parse is not parse_duration:  # open parameters record what is asked about them
-            return _in_all_states(model, compute, numbers, set())
-        return _listed_once(model, (type(model), after, tuple(arguments), repeats), compute, numbers)
+            return _in_all_states(model, compute, sampling, set())
+        return _listed_once(model, (type(model), after, tuple(arguments), repeats), compute, sampling)
 
     found = listed(numbers)
     if not found.durations and not found.is_complete:  # ``(100, m.wait[i])`` is reversed for all small numbers
@@ -197,12 +198,23 @@ def longest_named_time(model: Any, limit: int) -> int:
     return max(number for number in numbers if number <= limit)
 
 
+class _Sampling(NamedTuple):
+    """What to try where a type has too many values: ``numbers`` for an ``int``, in the fields with these ``names``."""
+
+    numbers: tuple[int, ...]
+    names: frozenset[str]
+
+
+def _names_behind(cls: type, after: FunctionType) -> frozenset[str]:
+    return frozenset(reachable_names(cls, [after]))
+
+
 _Listing = tuple[object, set["Location"], object, PossibleDurations]
 """The parameters, what the function has read, the values that were tried there, and the result."""
 
 
 def _listed_once(
-    model: Any, timer: tuple[object, ...], compute: Callable[[], Duration], numbers: Sequence[int]
+    model: Any, timer: tuple[object, ...], compute: Callable[[], Duration], sampling: _Sampling
 ) -> PossibleDurations:
     """Like ``_in_all_states``, unless a copy of the model with the same parameters has tried the same states."""
 
@@ -211,29 +223,29 @@ def _listed_once(
     def inputs(reads: set[Location]) -> object:
         read_types = [_type_at(model, location) for location in sorted(reads)]
         first = [entry(model._state[name], indices) for name, *indices in sorted(reads)]
-        return first, [*map(_is_listed, read_types)], _samples(read_types, numbers)
+        return first, [*map(_is_listed, read_types)], _samples(read_types, sampling)
 
-    known: list[_Listing] = memo_of(model).setdefault((timer, tuple(numbers)), [])
+    known: list[_Listing] = memo_of(model).setdefault((timer, sampling), [])
     for given, reads, tried, found in known:
         if given == parameters and tried == inputs(reads):
             return found
     reads = set()
-    found = _in_all_states(model, compute, numbers, reads)
+    found = _in_all_states(model, compute, sampling, reads)
     known.append((parameters, reads, inputs(reads), found))
     return found
 
 
-def _samples(read_types: Sequence[Type], numbers: Sequence[int]) -> list[list[Plain]]:
-    return [_first_values(typ, tuple(numbers)) for typ in read_types]
+def _samples(read_types: Sequence[Type], sampling: _Sampling) -> list[list[Plain]]:
+    return [_first_values(typ, sampling) for typ in read_types]
 
 
 @lru_cache(8)  # the timers of a rule mostly read the same types
-def _first_values(typ: Type, numbers: tuple[int, ...]) -> list[Plain]:
-    return list(islice(_sample(typ, numbers), _MAX_STATES + 1))
+def _first_values(typ: Type, sampling: _Sampling) -> list[Plain]:
+    return list(islice(_sample(typ, sampling), _MAX_STATES + 1))
 
 
 def _in_all_states(
-    model: Any, compute: Callable[[], Duration], numbers: Sequence[int], reads: set[Location]
+    model: Any, compute: Callable[[], Duration], sampling: _Sampling, reads: set[Location]
 ) -> PossibleDurations:
     """Add to ``reads`` what the function reads."""
     found = PossibleDurations()
@@ -243,7 +255,7 @@ def _in_all_states(
     while True:
         varied = sorted(reads)
         read_types = [_type_at(model, location) for location in varied]
-        samples = _samples(read_types, numbers)
+        samples = _samples(read_types, sampling)
         for values in islice(product(*samples), _MAX_STATES):
             state = dict(first_state)
             for (name, *indices), value in zip(varied, values, strict=True):
@@ -290,19 +302,23 @@ def _is_listed(typ: Type) -> bool:
     return typ.is_scalar and not isinstance(typ, types.CounterType) and not getattr(typ, "is_open", False)
 
 
-def _sample(typ: Type, numbers: Sequence[int]) -> Iterator[Plain]:
+def _sample(typ: Type, sampling: _Sampling) -> Iterator[Plain]:
     """Yield values of a type. They do not depend on open sizes, since the length of a tick must not."""
+    numbers = sampling.numbers
     if isinstance(typ, types.MapType):
-        yield from product(islice(_sample(typ.element_type, numbers), _MAX_STATES + 1), repeat=len(typ.keys))
+        yield from product(islice(_sample(typ.element_type, sampling), _MAX_STATES + 1), repeat=len(typ.keys))
     elif isinstance(typ, types.IntType) and _is_listed(typ) and typ.size > _MAX_EXPONENT < numbers[0]:
         yield from (typ.most, *filter(typ.contains, numbers))
     elif _is_listed(typ):
         yield from typ.values()
     elif isinstance(typ, types.RecordType):
-        yield from product(*(islice(_sample(part, numbers), _MAX_STATES) for part in typ.types))
+        # A function may still reach the other fields, by unpacking the record or through its methods.
+        named = sampling.names.intersection(typ.names) or typ.names
+        counts = (_MAX_STATES if name in named else 2 for name in typ.names)
+        yield from product(*map(islice, (_sample(part, sampling) for part in typ.types), counts))
     elif isinstance(typ, types.OptionalType):
         yield None
-        yield from _sample(typ.element_type, numbers)
+        yield from _sample(typ.element_type, sampling)
     elif isinstance(typ, types.FifoType | types.BagType):
         yield from ((typ.element_type.first,) * length for length in numbers if length < _MAX_EXPONENT)
     elif typ.is_scalar:
