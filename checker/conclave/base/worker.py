@@ -18,6 +18,7 @@ import selectors
 import signal
 import socket
 import sys
+import time
 import traceback
 import warnings
 import weakref
@@ -75,6 +76,8 @@ class Worker:
         self._memory = memory
         self._inherited_bytes = resident_bytes(os.getpid())
         self._has_begun = False
+        self._is_paused = True
+        self._last_reading: tuple[int, float | None] = -1, None
 
         ours, theirs = socket.socketpair()
         self._channel = Channel(ours)
@@ -118,6 +121,13 @@ class Worker:
     @property
     def processor_seconds(self) -> float | None:
         """The time of the process, without that of its own workers. It is known only on Linux, until the end."""
+        # A scheduler asks many times in a row, and the system counts only in ticks.
+        tick = int(time.monotonic() * os.sysconf("SC_CLK_TCK"))
+        if tick != self._last_reading[0]:
+            self._last_reading = tick, self._read_processor_seconds()
+        return self._last_reading[1]
+
+    def _read_processor_seconds(self) -> float | None:
         try:
             user, system = Path(f"/proc/{self.pid}/stat").read_text().rpartition(")")[2].split()[11:13]
         except OSError:
@@ -168,12 +178,13 @@ class Worker:
             raise
 
     def set_paused(self, is_paused: bool) -> None:
-        if self.is_finished:
+        if self.is_finished or is_paused == self._is_paused:
             return
+        self._is_paused = is_paused
         if self._has_begun:
             with suppress(ProcessLookupError, PermissionError):  # it has just ended
                 os.killpg(self.pid, signal.SIGSTOP if is_paused else signal.SIGCONT)
-        elif not is_paused:
+        else:
             self._has_begun = True
             self.send(None)
 
@@ -241,7 +252,7 @@ class FreshWorker(Worker):
 
 def wait_for_message(workers: Iterable[Worker]) -> None:
     """Wait until one of the workers has sent something, or it is time to poll the deadlines."""
-    with selectors.DefaultSelector() as selector:
+    with selectors.PollSelector() as selector:
         for worker in workers:
             if not worker.is_finished:
                 selector.register(worker, selectors.EVENT_READ)

@@ -198,6 +198,8 @@ DECISIVE_TABLE_WORK = 0.4
 """Likewise, if they may refute all that is asked, and so spare the check its search."""
 TABLE_ROUND_WORK = 0.5
 """Beside a search, the runs report their counts after so much."""
+PROMISING_ROUNDS = 2
+"""After so many reports, they get a smaller share. The bugs of drafts mostly show before the first."""
 TABLE_TRIAL_WORK = 0.1
 """For a changed model: one with fewer faults, or with a piece of advice."""
 TABLE_SHRINKING_WORK = 0.15

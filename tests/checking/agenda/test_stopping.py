@@ -7,16 +7,20 @@ import pytest
 
 from conclave.base.deadline import Cause, Deadline
 from conclave.checking.agenda.agenda import Agenda
+from conclave.checking.agenda.standing import Standing
 from conclave.checking.agenda.table import RANDOM_RUNS
 from conclave.checking.run_engine import run_engine
 from conclave.checking.scopes.report import Report, StandInAnswer
 from conclave.deciding import budgets
+from conclave.deciding.asking.ledger import Ledger
 from conclave.deciding.asking.runner import Runner
 from conclave.deciding.asking.unknown import all_unknown
+from conclave.deciding.evidence import Tried
 from conclave.explaining.advice.advise import advise
 from conclave.semantics.requests.request import Request
 from conclave.semantics.requests.widening import WIDENING_SECONDS
 from conclave.semantics.results.verdict import Stop
+from conclave.semantics.results.weaker import Trial, TrialKind
 from tests.checking.agenda.pacing import only, work
 from tests.checking.scopes.heartbeats import FOLDS
 
@@ -93,3 +97,12 @@ def test_late_advice_looks_for_no_race(refuted, monkeypatch):
     deadline = Deadline(1)
     request = Request(refuted.model, deadline=replace(deadline, started=deadline.started - 60))
     assert advise(request, refuted) == []
+
+
+def test_random_runs_that_find_nothing_get_a_smaller_share():
+    standing = Standing(Ledger(Request(FOLDS())), reports={RANDOM_RUNS.name: []})
+    first = RANDOM_RUNS.share(standing)
+    for _ in range(budgets.PROMISING_ROUNDS):
+        assert RANDOM_RUNS.share(standing) == first
+        standing.count(RANDOM_RUNS.name, Report(tried=[Tried("uniqueness", Trial(TrialKind.RUNS_WITH_STALL, 100))]))
+    assert 0 < RANDOM_RUNS.share(standing) < first / 2

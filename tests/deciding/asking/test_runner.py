@@ -108,3 +108,13 @@ def test_the_violation_of_an_attempt_is_shown_while_the_main_search_goes_on(thre
     with only(guess(refute)):
         result = run_engine(request)
     assert [verdict.property for verdict in shown] == [*result.violated] == ["claim"]
+
+
+@pytest.mark.parametrize(("memory", "is_measured_again"), [(1 << 50, False), (1 << 20, True)])
+def test_the_memory_is_measured_at_each_poll_only_near_its_limit(memory, is_measured_again, monkeypatch):
+    measured = []
+    monkeypatch.setattr("conclave.deciding.asking.runner.resident_bytes", lambda pid: measured.append(pid) or 1 << 40)
+    with in_charge(2, memory) as runner:
+        for _ in range(2):
+            runner.launch(runner.task(lambda: iter(()), MODEL))
+    assert (measured.count(os.getpid()) > 1) == is_measured_again

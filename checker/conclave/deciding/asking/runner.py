@@ -16,6 +16,7 @@ import time
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from contextvars import ContextVar
+from functools import cached_property
 from typing import TYPE_CHECKING
 
 from conclave.base.cores import usable_cores
@@ -35,6 +36,8 @@ Work = Callable[[], Iterator[object]]
 
 _POLL_SECONDS = 0.02
 """A process allocates some megabytes in this time."""
+_FASTEST_GROWTH = 4 << 30
+"""The bytes that one core can fill in a second, on huge pages."""
 
 _ACTIVE: ContextVar[Runner | None] = ContextVar("runner", default=None)
 
@@ -67,6 +70,7 @@ class Runner:
         self._listener: Callable[[], None] | None = None
         self._next_poll = 0.0
         self._next_collection = 0.0
+        self._has_room_until = 0.0
         self._is_busy = False
 
     @classmethod
@@ -113,7 +117,7 @@ class Runner:
 
     # Tasks.
 
-    @property
+    @cached_property
     def cores(self) -> int:
         return self._threads or usable_cores()
 
@@ -249,6 +253,8 @@ class Runner:
 
     def _measure_memory(self) -> int:
         """Return the bytes of all processes of the check. Far from the limit, a cheap upper bound stands in."""
+        if time.perf_counter() < self._has_room_until:  # finding the descendants takes milliseconds
+            return self._eviction_memory
         processes = [os.getpid()]
         if self._tasks or self.cluster:  # else none could be evicted, and a small check is spared the import
             from conclave.base.worker import worker_processes
@@ -257,7 +263,8 @@ class Runner:
         elif not own_bytes_beyond(self._callers_memory + self._eviction_memory):
             return self._eviction_memory
         upper_bound = sum(map(resident_bytes, processes)) - self._callers_memory
-        if upper_bound <= self._eviction_memory:
+        if (room := self._eviction_memory - upper_bound) >= 0:
+            self._has_room_until = time.perf_counter() + room / (_FASTEST_GROWTH * usable_cores())
             return upper_bound
         return sum(map(proportional_bytes, processes)) - self._callers_memory
 
