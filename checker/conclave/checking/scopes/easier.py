@@ -75,6 +75,4 @@ def _of_stall(model: Model, scope: EasierScope, verdict: Verdict) -> StandInAnsw
         return StandInAnswer(SHORTER_STALL, verdict.revise_search(is_shortest=False))
     cutoffs = stall_cutoffs(model, with_unit(model, scope.stall), verdict)
     limits = tuple(replace(cutoff, stall=scope.stall) for cutoff in cutoffs)
-    return StandInAnswer(
-        replace(SHORTER_STALL, cutoffs=limits) if scope.is_enough or not limits else SHORTER_STALL, verdict
-    )
+    return StandInAnswer(replace(SHORTER_STALL, cutoffs=limits), verdict)

@@ -69,6 +69,10 @@ class TableRun:
     longest_queue: int = 1
     noticed: dict[int, list[Outcome]] = field(default_factory=dict)
 
+    @property
+    def has_loop(self) -> bool:
+        return self.ending in (Ending.LOOP, Ending.GROWING_LOOP)
+
 
 class Simulation:
     """Takes one run at a time. ``starts``: the parts of some initial states."""

@@ -114,7 +114,7 @@ class Shrinker:
 
 
 def _length(run: TableRun) -> int:
-    return run.loop_end if run.ending in (Ending.LOOP, Ending.GROWING_LOOP) else len(run.steps)
+    return run.loop_end if run.has_loop else len(run.steps)
 
 
 def _cost(run: TableRun) -> tuple[int, int, bool, int]:

@@ -9,7 +9,7 @@ from conclave.language.steps import Argument, Step
 from conclave.language.timeouts.durations import Duration
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import wait
-from conclave.refuting.table_runs.runs import Ending, TableRun
+from conclave.refuting.table_runs.runs import TableRun
 from conclave.semantics.traces.random_loops import chooses_at_random, drawn_timers
 
 
@@ -23,12 +23,11 @@ class NamedRun(NamedTuple):
 
 
 def named_run(tables: NodeTables, run: TableRun) -> NamedRun:
-    has_loop = run.ending in (Ending.LOOP, Ending.GROWING_LOOP)
     naming = _Naming(tables, run)
-    steps = [*naming.steps(0, run.loop_start if has_loop else len(run.steps))]
-    loop_start = len(steps) if has_loop else None
+    steps = [*naming.steps(0, run.loop_start if run.has_loop else len(run.steps))]
+    loop_start = len(steps) if run.has_loop else None
     naming.has_tie = naming.has_draw = False
-    if has_loop:
+    if run.has_loop:
         steps += naming.steps(run.loop_start, run.loop_end)
     return NamedRun(steps, loop_start, naming.has_tie, naming.has_draw)
 

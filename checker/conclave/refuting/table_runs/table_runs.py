@@ -57,7 +57,7 @@ class TableRuns:
         model = request.model
         if not Traits.of(model).has_editable_rules:
             raise Unfit("the model has no rules of its own")
-        layout_of(model)
+        layout_of(model)  # so that a model without tables is spared its lifted copy
         if has_many_cells(model) or too_many_initial(model) or (lifted := lift(model, {})) is None:
             raise Unfit("the model is too large")
         if not may_interpret_first(model, predicates_in(request)):
@@ -199,7 +199,7 @@ class TableRuns:
         if run.ending is Ending.BAD_STATE:
             return any(run.last.broken >> k & 1 for k, prop in enumerate(self._invariants) if prop.name == name)
         number = next((k for k, (prop, _) in enumerate(self._claims) if prop.name == name), None)
-        if number is None or run.ending not in (Ending.LOOP, Ending.GROWING_LOOP):
+        if number is None or not run.has_loop:
             return False
 
         loop = _positions(run, run.loop_start, run.loop_end) or [(run.last, None)]
@@ -223,7 +223,7 @@ class TableRuns:
 
         kind = TrialKind.RUNS_WITH_FAULT if run.faults else TrialKind.RUNS_WITHOUT_FAULT
         tested = [prop.name for prop in (NO_MODEL_ERROR, *self._invariants)] * (run.ending is not Ending.MODEL_ERROR)
-        tested += [prop.name for prop, _ in self._claims] * (run.ending in (Ending.LOOP, Ending.GROWING_LOOP))
+        tested += [prop.name for prop, _ in self._claims] * run.has_loop
         for name in tested:
             if name not in violated and (name in self._open or name == NO_MODEL_ERROR.name):
                 self._passed[name][TrialKind.RUNS_WITH_STALL if run.stalls else kind] += 1
@@ -244,10 +244,9 @@ class TableRuns:
         with spending(shrinking):
             shrinker = Shrinker(self.tables.layout, self._schedules, self._random, partial(self._attempt, name))
             # A loop mostly does without a stall, and its replay is too slow to find that out later.
-            is_loop = run.ending in (Ending.LOOP, Ending.GROWING_LOOP)
-            timely = (
-                shrinker.without_stalls(run, lambda: shrinking.spent > budgets.TABLE_TRIAL_WORK) if is_loop else run
-            )
+            timely = run
+            if run.has_loop:
+                timely = shrinker.without_stalls(run, lambda: shrinking.spent > budgets.TABLE_TRIAL_WORK)
             end = shrinking.spent + budgets.TABLE_SHRINKING_WORK
             smaller = shrinker.shrink(timely, lambda: shrinking.spent > end)
         # Shrinking may slip into a run that only the interpreter rejects.
