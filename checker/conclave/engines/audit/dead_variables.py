@@ -90,6 +90,7 @@ class _Twins:
         compiled = [system.rules[rule].method for rule in {instance.rule for instance in system.instances}]
         self._rules = [rule for rule in model.rules if rule.method in compiled or rule.timing is Pace.TICK]
         """Most faults are never enabled, and would use up the budget."""
+        self._ticks = {rule.name for rule in model.rules if rule.timing is Pace.TICK}
 
     def compare_from(self, state: State) -> None:
         """Compare a state, and some later moments of it: a stored state may have no ages, so no timeout is due."""
@@ -109,17 +110,14 @@ class _Twins:
             if self._value(reader, state) != self._value(reader, twin):
                 self._fail(state, twin, reader)
 
-        later = None
-        for rule in self._rules:
-            for candidate in interpreter.steps(state, [rule]):
-                self._budget.count_steps(2)
-                step = prolonged(interpreter, state, candidate, self._random)
-                outcome = interpreter.perform(state, step)
-                if not self._agree(outcome, interpreter.perform(twin, step)):
-                    self._fail(state, twin, step)
-                if outcome is not None and rule.timing is Pace.TICK:
-                    later = outcome.state
-        return later
+        # The interpreter remembers the clock of only one state, so the twin waits for its turn.
+        steps = [prolonged(interpreter, state, step, self._random) for step in interpreter.steps(state, self._rules)]
+        outcomes = [interpreter.perform(state, step) for step in steps]
+        self._budget.count_steps(2 * len(steps))
+        for step, outcome in zip(steps, outcomes, strict=True):
+            if not self._agree(outcome, interpreter.perform(twin, step)):
+                self._fail(state, twin, step)
+        return next((one.state for one in reversed(outcomes) if one and one.step.rule in self._ticks), None)
 
     def _draw_twins(self, state: State) -> tuple[State, State]:
         dead = self._dead_cells(state).keys()

@@ -6,11 +6,11 @@ import numpy as np
 
 from conclave.base.stopwatch import AUDIT, activity
 from conclave.engines.audit.discrepancy import AuditError
+from conclave.engines.search.remembering_interpreter import RememberingInterpreter
 from conclave.language.model import State
 from conclave.language.rules import RuleKind
 from conclave.language.timestamps import bare_links
 from conclave.semantics.interpreter.gaps import Gaps
-from conclave.semantics.interpreter.remembering import RememberingInterpreter
 from conclave.semantics.interpreter.waiting import prolonged
 from conclave.semantics.native.compiled import NativeSystem
 from conclave.semantics.native.kernels.load_kernels import load_kernels

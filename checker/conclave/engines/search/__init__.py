@@ -13,6 +13,7 @@ loops are *kernels*: Python functions that ``semantics/native/kernels/`` compile
   disabled (``pruning_interpreter.py``), and ``tabled.py`` presents the result as
   machine code.
 * Single runs: ``random_walk.py`` simulates them, and ``shrinking.py`` shortens them.
+  ``remembering_interpreter.py`` takes the steps of long walks in Python, and looks up those that it has taken before.
 
 How states are stored:
 

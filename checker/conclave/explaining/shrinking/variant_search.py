@@ -15,6 +15,7 @@ from conclave.deciding.asking.log import recording
 from conclave.explaining.shrinking.changes import Change
 from conclave.language.model import Model
 from conclave.language.timeouts.timing import timing_of
+from conclave.semantics.compiler.prepared import Prepared, preparing
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.memory_limit import default_memory
 from conclave.semantics.requests.request import Request
@@ -50,6 +51,8 @@ class VariantSearch:
         self.proofs: dict[tuple[Change, str], Verdict] = {}
         """What whole checks of variants have proved already, by property."""
         self._passed: dict[tuple[Change, str], int] = {}
+        self._prepared = Prepared()
+        """A whole check repeats the search that has proposed its variant, but not the compilation."""
 
     def verdict(self, variant: Change, name: str, is_smallest: bool = False) -> Verdict | None:
         """Return the verdict on a property of a variant; None if the limits or the model allow no search.
@@ -91,6 +94,7 @@ class VariantSearch:
             suppress(ConclaveError, GaveUp),
             interruptible(self.deadline),
             spending(self._trial_allowance, self.deadline.remaining) as deadline,
+            preparing(self._prepared),
             recording(),  # its searches are no questions of the plan
         ):
             request = Request(
@@ -122,6 +126,7 @@ class VariantSearch:
             suppress(ConclaveError, GaveUp),  # a model need not accept the variant
             interruptible(self.deadline),
             spending(allowance, self.deadline.remaining) as deadline,
+            preparing(self._prepared),
         ):
             request = Request(
                 variant.bind(self.model),

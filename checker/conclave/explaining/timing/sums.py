@@ -14,6 +14,7 @@ from typing import NamedTuple
 
 from conclave.base.deadline import check_deadlines
 from conclave.base.exact import Time, exact
+from conclave.engines.search.remembering_interpreter import RememberingInterpreter
 from conclave.explaining.time_axis import TimeAxis
 from conclave.explaining.why.causality import CausalGraph
 from conclave.language.faults.suspends import is_suspend
@@ -208,7 +209,7 @@ def continued(
 
     held: a timer that is set back to one tick before each step. The result is then no run of the model.
     """
-    interpreter = Interpreter(trace.model)
+    interpreter = RememberingInterpreter(trace.model)
     state = trace.states[-1]
     rules = {rule.name: rule for rule in trace.model.rules}
     steps = list(trace.steps)

@@ -6,6 +6,7 @@ back into that dict. ``load`` and ``dump`` convert between the dict and the tupl
 
 from collections.abc import Callable, Collection, Iterator, Sequence
 from contextlib import contextmanager
+from dataclasses import dataclass
 from itertools import islice
 from typing import TYPE_CHECKING, Any
 
@@ -40,6 +41,18 @@ class _NoState(dict[str, Plain]):
             f"{name} has no value here: a formula is about all states. Name the predicate and do not call it: "
             "eventually(self.somebody_leads), or eventually(atom(self.leads, arguments=(0,)))"
         )
+
+
+@dataclass(frozen=True)
+class _NoMember:
+    """A message that is worded only if it is shown. Most come from ``hasattr``, and a suggestion takes milliseconds."""
+
+    model: type[BoundModel]
+    name: str
+
+    def __repr__(self) -> str:
+        candidates = [*self.model.declared_variables, *dir(self.model)]
+        return f"{self.model.__name__} has no {self.name}{did_you_mean(self.name, candidates)}"
 
 
 class ModelState(BoundModel):
@@ -177,8 +190,7 @@ class Namespace(ModelState):
                 return self._read_variable(name)
             if name in self.declared_parameters:  # a built-in one, such as drift_rate, is no member of the class
                 return self.parameters[name]
-            candidates = [*self.declared_variables, *dir(type(self))]
-            raise AttributeError(f"{type(self).__name__} has no {name}{did_you_mean(name, candidates)}")
+            raise AttributeError(_NoMember(type(self), name))
 
     def assign(self, name: str, value: Any) -> None:
         variables = self.__dict__.get("variables", {})

@@ -168,7 +168,7 @@ def constants_of(model: Model, rules: Sequence[Rule]) -> set[int]:
 
 class _PumpSearch:
     def __init__(self, model: Model) -> None:
-        from conclave.semantics.interpreter.remembering import RememberingInterpreter
+        from conclave.engines.search.remembering_interpreter import RememberingInterpreter
 
         self._model = model
         self._interpreter = RememberingInterpreter(model)

@@ -122,7 +122,7 @@ def backlog_of_stalls(model: Model) -> dict[str, int]:
 
 def _timed_messages(model: Model, ticks: int) -> Iterator[tuple[int, Message]]:
     """Yield the messages of a run without faults, each with its tick. Deliveries come first, so that ties are rare."""
-    from conclave.semantics.interpreter.remembering import RememberingInterpreter
+    from conclave.engines.search.remembering_interpreter import RememberingInterpreter
 
     interpreter = RememberingInterpreter(model)
     rules = sorted((rule for rule in model.rules if rule.kind is not RuleKind.FAULT), key=lambda rule: not rule.network)
@@ -195,8 +195,8 @@ def ends_with_round(overflowed: Trace, overflow: Overflow) -> bool:
 
 def keeps_growing(overflowed: Trace) -> bool:
     """Guess whether the ``int`` that overflows at the end of a run goes on in small steps, as a term does."""
+    from conclave.engines.search.remembering_interpreter import RememberingInterpreter
     from conclave.semantics.interpreter.number_slots import slot_values
-    from conclave.semantics.interpreter.remembering import RememberingInterpreter
 
     model = with_large_sizes(overflowed.model)
     seen = {value for state in overflowed.states for _, value in slot_values(model, state)}

@@ -19,6 +19,7 @@ from conclave.base.deadline import check_deadlines
 from conclave.base.errors import FailedComputation, ModelFault
 from conclave.deciding.lifted.lifting import check_room
 from conclave.engines.counterexamples.confirm import Observer
+from conclave.engines.search.remembering_interpreter import RememberingInterpreter
 from conclave.language.data.types import Plain
 from conclave.language.formulas.formula import Atom, Formula
 from conclave.language.model import Model, Rule, State
@@ -27,7 +28,6 @@ from conclave.language.steps import Argument, Step
 from conclave.language.timeouts.waits import has_fine_ticks, has_phases, has_waits, tick_of, ticks_of, wait
 from conclave.semantics.interpreter.growth import loop_key, outline_of, shape_of
 from conclave.semantics.interpreter.interpreter import Interpreter
-from conclave.semantics.interpreter.remembering import RememberingInterpreter
 from conclave.semantics.interpreter.waiting import possible_ticks, ticks_to_wait
 from conclave.semantics.results.scope_text import is_switched_off
 from conclave.semantics.traces.replay import replay

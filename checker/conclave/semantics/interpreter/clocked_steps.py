@@ -313,6 +313,7 @@ class Moment:
         self.state = state
         self.values: dict[str, Plain] = dict(zip(steps.model.variables, state, strict=True))
         self._runs: dict[RuleTimer, bool] = {}
+        self._fresh_codes: dict[RuleTimer, int] = {}
 
     def read(self, name: str, indices: Sequence[int]) -> Plain:
         return entry(self.values[name], indices)
@@ -349,8 +350,10 @@ class Moment:
 
     def fresh_code(self, timer: RuleTimer) -> int:
         """Return the code of the duration with which a timer would start in this state."""
-        duration = self._fresh_duration(timer)
-        return timer.timeout.encode(duration) if isinstance(duration, Duration) else NO_DURATION
+        if timer not in self._fresh_codes:
+            duration = self._fresh_duration(timer)
+            self._fresh_codes[timer] = timer.timeout.encode(duration) if isinstance(duration, Duration) else NO_DURATION
+        return self._fresh_codes[timer]
 
     def duration_error(self, timer: RuleTimer) -> ModelFault:
         rule = timer.timeout.rule
