@@ -158,12 +158,20 @@ def test_every_engine_is_in_the_table() -> None:
     assert told == set(engines())
 
 
-def test_the_first_command_line_proves_the_three_properties(capsys: pytest.CaptureFixture[str]) -> None:
+def test_the_first_command_line_proves_the_three_properties(
+    capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.chdir(TOP)
     line = PAGES[0].read_text().partition("```bash\n")[2].partition("\n")[0]
     program, *words = line.rpartition("&&")[2].split()
     assert program == "conclave" and "crashes=1" in words
     assert main(words) == EXIT_OK
     assert re.findall(r"✓ (\w+)", capsys.readouterr().out) == ["uniqueness", "termination", "recovery"]
+
+
+def test_the_first_command_line_checks_the_model_of_the_first_screen() -> None:
+    model = next(blocks(PAGES[0].read_text())).text.removeprefix("# heartbeat.py\n")
+    assert (TOP / "examples" / "heartbeat.py").read_text().endswith(f'"""\n\n{model}')
 
 
 def test_the_test_command_is_where_ci_looks_for_it() -> None:

@@ -85,7 +85,7 @@ def with_invitation(front_page: str, *, pictures: bool) -> str:
     """Return the README with links to the first challenge, if the site has its page, and to the gallery."""
     question, task = CHALLENGES[0]
     play = (
-        f"**[Play this election in your browser](docs/gallery/{play_file(question)})**, with nothing to install: "
+        f"**[Play the Bully election in your browser](docs/gallery/{play_file(question)})**, with nothing to install: "
         f"let a node crash and restart, and try to {task}. "
     )
     return front_page.replace(
