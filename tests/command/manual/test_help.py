@@ -119,7 +119,7 @@ def test_other_spellings_find_the_same_definition() -> None:
         ("uniqueness", 'glossary.md, "Properties"'),
         ("no_dead_end", 'glossary.md, "Properties"'),
         ("resolution", 'time-reference.md, "Ticks and zones"'),
-        ("watch", 'output.md, "Output: options, JSON and pictures"'),
+        ("watch", 'verdicts.md, "The edit loop"'),
         ("crashes", 'faults.md, "The parameters of faults"'),
         ("horizon", 'glossary.md, "Words"'),
     ],
