@@ -4,6 +4,7 @@ The blocks of a page are taken in order, in an empty directory:
 
 * a block whose first line names a file (``# my_election.py``) is written to it;
 * a ``diff`` replaces its ``-`` lines by its ``+`` lines, in the last written model that has them;
+* a page in ``BUILDS_ON`` may import the files of another;
 * other Python is executed, and ``pycon`` must print what is shown;
 * commands in ``bash`` must succeed: all is as expected, or holds;
 * those in ``console`` may find something, and must print what is shown (``...``: more lines, or more words);
@@ -36,6 +37,8 @@ pytestmark = pytest.mark.usefixtures("wrapping")
 PAGES = [TOP / "README.md", *sorted((TOP / "docs").glob("*.md"))]
 NEEDS = {"start-go": toolchains.EXAMPLES["hashicorp"]}
 """The pages that are skipped if a tool is missing."""
+BUILDS_ON = {"faults": "time", "services": "time"}
+"""The pages that extend a model of another page, each with that page."""
 
 PICTURES = {
     "bully.svg": "run bully n=3 crashes=1 restarts=1 --property uniqueness",
@@ -85,6 +88,10 @@ def test_everything_works_as_it_is_written(
     monkeypatch.syspath_prepend(tmp_path)
     modules = set(sys.modules)
     reader = Reader(capsys)
+    if page.stem in BUILDS_ON:
+        for block in blocks(page.with_stem(BUILDS_ON[page.stem]).read_text()):
+            if block.language == "python":
+                reader.follow(block)
     try:
         for block in instructions(page):
             try:
