@@ -243,3 +243,18 @@ def test_a_field_that_only_a_method_of_its_record_reads_counts_for_the_tick(load
     after = "after=lambda m, i: 100 + 20 * min(m.best[i].age, 3) + min(m.best[i].penalty(), 10)"
     cls = load(BEST + waiting(after), RECORD)
     assert timing_of(cls(n=1)).resolution == 5
+
+
+@pytest.mark.parametrize(
+    "condition",
+    [
+        "m.best[i].penalty() == 10",
+        "m.best[i][1] == 2",
+        "m.best[i] == Entry(3, 2, 1)",
+        "any(cost == 2 for _, cost, _ in [m.best[i]])",
+    ],
+)
+def test_a_record_that_is_read_as_a_whole_is_tried_with_all_values_of_its_fields(load, condition):
+    after = f"after=lambda m, i: 100 + 20 * min(m.best[i].age, 3) + (5 if {condition} else 0)"
+    cls = load(BEST + waiting(after), RECORD)
+    assert timing_of(cls(n=1)).resolution == 5

@@ -175,6 +175,18 @@ def assigns(function: FunctionType, variable: str) -> bool:
     return any(op.opname in ("STORE_SUBSCR", "STORE_ATTR") and start in uses for op, start in starts)
 
 
+def attribute_pairs(code: CodeType) -> Iterator[tuple[str, str]]:
+    """Yield each attribute with the next of its chain, or "": ``m.best[i].age`` has (best, age) and (age, "")."""
+    chains: dict[object, list[str]] = {}
+    for op in dis.get_instructions(code):
+        if op.opname in _ATTRIBUTE_OPS:  # those of one chain begin at the same place in the source
+            chains.setdefault(op.positions and op.positions[::2], []).append(op.argval)
+        elif isinstance(op.argval, CodeType):
+            yield from attribute_pairs(op.argval)
+    for chain in chains.values():
+        yield from pairwise([*chain, ""])
+
+
 def names_in_classes(classes: Iterable[type]) -> set[str]:
     """Return the names in all methods, and in the helpers and helper classes that they may use."""
     found = set[str]()

@@ -19,8 +19,14 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 from conclave.base.errors import ModelMistake
 from conclave.base.exact import exact
-from conclave.language.classes.bytecode import functions_of, is_environment_class, is_plain_arithmetic, named_integers
-from conclave.language.classes.referenced_names import names_in, reachable, reachable_names
+from conclave.language.classes.bytecode import (
+    attribute_pairs,
+    functions_of,
+    is_environment_class,
+    is_plain_arithmetic,
+    named_integers,
+)
+from conclave.language.classes.referenced_names import names_in, reachable
 from conclave.language.data import types
 from conclave.language.data.expressions import Expression, evaluate
 from conclave.language.data.types import Plain, Type
@@ -156,7 +162,7 @@ def possible_durations(
         return duration
 
     def listed(numbers: Sequence[int]) -> PossibleDurations:
-        sampling = _Sampling(tuple(numbers), once_for_copies(model, _names_behind, type(model), after))
+        sampling = _Sampling(tuple(numbers), once_for_copies(model, _attributes_behind, type(model), after))
         if parse is not parse_duration:  # open parameters record what is asked about them
             return _in_all_states(model, compute, sampling, set())
         return _listed_once(model, (type(model), after, tuple(arguments), repeats), compute, sampling)
@@ -199,14 +205,19 @@ def longest_named_time(model: Any, limit: int) -> int:
 
 
 class _Sampling(NamedTuple):
-    """What to try where a type has too many values: ``numbers`` for an ``int``, in the fields with these ``names``."""
+    """What to try where a type has too many values: ``numbers`` for an ``int``, in the fields that are read."""
 
     numbers: tuple[int, ...]
-    names: frozenset[str]
+    attributes: frozenset[tuple[str, str]]
+
+    def values(self, model: Any, location: Location) -> list[Plain]:
+        fields = frozenset(field for variable, field in self.attributes if variable == location[0])
+        return _first_values(_type_at(model, location), self.numbers, fields)
 
 
-def _names_behind(cls: type, after: FunctionType) -> frozenset[str]:
-    return frozenset(reachable_names(cls, [after]))
+def _attributes_behind(cls: type, after: FunctionType) -> frozenset[tuple[str, str]]:
+    _, functions = reachable(cls, [after])
+    return frozenset(pair for function in functions for pair in attribute_pairs(function.__code__))
 
 
 _Listing = tuple[object, set["Location"], object, PossibleDurations]
@@ -223,7 +234,7 @@ def _listed_once(
     def inputs(reads: set[Location]) -> object:
         read_types = [_type_at(model, location) for location in sorted(reads)]
         first = [entry(model._state[name], indices) for name, *indices in sorted(reads)]
-        return first, [*map(_is_listed, read_types)], _samples(read_types, sampling)
+        return first, [*map(_is_listed, read_types)], [sampling.values(model, one) for one in sorted(reads)]
 
     known: list[_Listing] = memo_of(model).setdefault((timer, sampling), [])
     for given, reads, tried, found in known:
@@ -235,13 +246,9 @@ def _listed_once(
     return found
 
 
-def _samples(read_types: Sequence[Type], sampling: _Sampling) -> list[list[Plain]]:
-    return [_first_values(typ, sampling) for typ in read_types]
-
-
 @lru_cache(8)  # the timers of a rule mostly read the same types
-def _first_values(typ: Type, sampling: _Sampling) -> list[Plain]:
-    return list(islice(_sample(typ, sampling), _MAX_STATES + 1))
+def _first_values(typ: Type, numbers: tuple[int, ...], fields: frozenset[str]) -> list[Plain]:
+    return list(islice(_sample(typ, numbers, fields), _MAX_STATES + 1))
 
 
 def _in_all_states(
@@ -255,7 +262,7 @@ def _in_all_states(
     while True:
         varied = sorted(reads)
         read_types = [_type_at(model, location) for location in varied]
-        samples = _samples(read_types, sampling)
+        samples = [sampling.values(model, location) for location in varied]
         for values in islice(product(*samples), _MAX_STATES):
             state = dict(first_state)
             for (name, *indices), value in zip(varied, values, strict=True):
@@ -302,23 +309,22 @@ def _is_listed(typ: Type) -> bool:
     return typ.is_scalar and not isinstance(typ, types.CounterType) and not getattr(typ, "is_open", False)
 
 
-def _sample(typ: Type, sampling: _Sampling) -> Iterator[Plain]:
+def _sample(typ: Type, numbers: Sequence[int], fields: frozenset[str] = frozenset()) -> Iterator[Plain]:
     """Yield values of a type. They do not depend on open sizes, since the length of a tick must not."""
-    numbers = sampling.numbers
     if isinstance(typ, types.MapType):
-        yield from product(islice(_sample(typ.element_type, sampling), _MAX_STATES + 1), repeat=len(typ.keys))
+        yield from product(islice(_sample(typ.element_type, numbers, fields), _MAX_STATES + 1), repeat=len(typ.keys))
     elif isinstance(typ, types.IntType) and _is_listed(typ) and typ.size > _MAX_EXPONENT < numbers[0]:
         yield from (typ.most, *filter(typ.contains, numbers))
     elif _is_listed(typ):
         yield from typ.values()
     elif isinstance(typ, types.RecordType):
-        # A function may still reach the other fields, by unpacking the record or through its methods.
-        named = sampling.names.intersection(typ.names) or typ.names
-        counts = (_MAX_STATES if name in named else 2 for name in typ.names)
-        yield from product(*map(islice, (_sample(part, sampling) for part in typ.types), counts))
+        # Any use of a record but the choice of a field may read them all: a method, an index or a comparison.
+        read = fields if fields and fields.issubset(typ.names) else typ.names
+        counts = (_MAX_STATES if name in read else 1 for name in typ.names)
+        yield from product(*map(islice, (_sample(part, numbers) for part in typ.types), counts))
     elif isinstance(typ, types.OptionalType):
         yield None
-        yield from _sample(typ.element_type, sampling)
+        yield from _sample(typ.element_type, numbers, fields)
     elif isinstance(typ, types.FifoType | types.BagType):
         yield from ((typ.element_type.first,) * length for length in numbers if length < _MAX_EXPONENT)
     elif typ.is_scalar:
