@@ -75,6 +75,17 @@ def test_a_pause_in_the_middle_of_a_message_blocks_nobody():
         assert worker.receive() == message
 
 
+def test_a_worker_begins_although_a_pause_of_its_parent_has_caught_it():
+    """Until its parent gives it a process group, it gets the parent's signals: perhaps SIGSTOP, but not SIGCONT."""
+    with Worker("latecomer", lambda channel: channel.send("begun"), is_scheduled=True) as worker:
+        os.kill(worker.pid, signal.SIGSTOP)
+        assert os.WIFSTOPPED(os.waitpid(worker.pid, os.WUNTRACED)[1])
+
+        worker.set_paused(False)
+        with under_deadline(Deadline(60)):
+            assert worker.receive() == "begun"
+
+
 PARENT = """
 import os, signal
 from conclave.base.worker import Worker

@@ -181,10 +181,10 @@ class Worker:
         if self.is_finished or is_paused == self._is_paused:
             return
         self._is_paused = is_paused
-        if self._has_begun:
-            with suppress(ProcessLookupError, PermissionError):  # it has just ended
-                os.killpg(self.pid, signal.SIGSTOP if is_paused else signal.SIGCONT)
-        else:
+        # Also before it has begun: a pause of this process may have stopped it, just before it got its own group.
+        with suppress(ProcessLookupError, PermissionError):  # it has just ended, or has no group
+            os.killpg(self.pid, signal.SIGSTOP if is_paused else signal.SIGCONT)
+        if not self._has_begun:
             self._has_begun = True
             self.send(None)
 
