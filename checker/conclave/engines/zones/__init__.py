@@ -43,7 +43,8 @@ The files:
 * ``Timer`` and ``Instant``: ``comparisons.py`` finds what a model asks of them, and ``phases.py`` makes clocks of that.
   Any other use raises an exception of ``undecided.py``, at the line that ``places.py`` finds.
   ``ways_out.py`` proves that their loops are no dead ends, and ``instant_clocks.py`` says on which clock each one ages.
-* Eager steps: ``locality.py`` divides the automaton among its nodes, and ``lookahead.py`` makes tables of that.
+* Eager steps: ``locality.py`` divides the automaton among its nodes, and ``lookahead.py`` makes tables of that,
+  with ``local_events.py`` and ``local_bits.py``.
   ``kernels_effects.py`` takes a step of one node alone, ``kernels_lookahead.py`` has the rule, and
   ``kernels_eager.py`` has the edges. ``eager_audit.py`` tests the result.
 * Dead variables: ``resets.py`` clears them after each step.
