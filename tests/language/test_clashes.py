@@ -127,6 +127,18 @@ def test_a_variable_of_the_environment_may_start_otherwise():
     assert check(derive(Election, body), n=2, properties="all live").violated
 
 
+@pytest.mark.parametrize(
+    ("base", "name", "declaration"),
+    [
+        (Election, "partitions_left", "Var(Range(2), initial=1)"),
+        (Coordination, "session_left", "Timer(Coordination.Session, most=2)"),
+    ],
+)
+def test_a_countdown_of_the_environment_may_not_start_otherwise(base, name, declaration):
+    with pytest.raises(ModelMistake, match=f"already has a variable `{name}`"):
+        derive(base, f"    {name} = {declaration}")(n=2)
+
+
 def test_a_mix_in_after_the_base_is_not_dropped():
     source = "from conclave import *\nclass Part(Model):\n    def forget(self, i):\n        self.level[i] = 0"
     bases = derive(Election, ""), define(source)["Part"]
