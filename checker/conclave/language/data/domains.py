@@ -54,9 +54,17 @@ from conclave.language.diagnostics.source_positions import calling_model, curren
 
 if TYPE_CHECKING:
     from typing_extensions import TypeForm
+else:
+    TypeForm = type  # a user's tools may evaluate the annotations
 
 MAX_KEYS = 10_000
 """Maximum size of a map's key type or a set's element type."""
+
+DICT_REMEDY = (
+    "a dict in the state always has all its keys, so give them a type with few values, and let None stand for an "
+    "absent key, also as the default: dict[Election.Node, bool | None] = None. Then write d[k] is not None for k in d, "
+    "and d[k] = None for del d[k]; len(d) and loops count every key"
+)
 
 Bound = int | Expression | Callable[[Any], int]
 
@@ -209,6 +217,8 @@ def _from_annotation(annotation: Any) -> Domain[Any] | None:
         return Fifo(parts[0])
     if origin is tuple:
         return ClassRecord(tuple, {str(k): part for k, part in enumerate(parts)}, {})
+    if origin is dict and (parts[0] is str or is_unbounded(as_domain(parts[0]))):
+        raise mistake_here(f"{show_annotation(annotation)} has too many possible keys", DICT_REMEDY)
     return Map(*parts) if origin is dict else None
 
 
@@ -461,13 +471,21 @@ class ClassRecord(Record):
     """The domain of a dataclass, a named tuple or ``tuple[...]``. ``defaults`` are the initial field values."""
 
     def __init__(self, cls: type, fields: Mapping[str, Any], defaults: Mapping[str, Any], /) -> None:
-        self.fields = {name: as_domain(spec) for name, spec in fields.items()}
         self.cls = cls
+        self.fields = {name: self.for_field(name, as_domain, spec) for name, spec in fields.items()}
         self.annotations = tuple(fields.values())
         self.defaults = defaults
 
     def resolve(self, known: Mapping[str, Any], model: Any) -> data_types.ClassType:
         return data_types.ClassType(self._resolve_fields(known, model), self.cls)
+
+    def for_field[T](self, name: str, function: Callable[..., T], *arguments: Any) -> T:
+        """Call a function, and name the field in its mistake, whose position is only that of the variable."""
+        try:
+            return function(*arguments)
+        except ModelMistake as mistake:
+            field = "" if self.cls is tuple else f"{self.cls.__name__}.{name}: "
+            raise ModelMistake(field + mistake.problem, mistake.remedy, mistake.position) from None
 
 
 def _resolve_field(name: str, domain: Domain[Any], known: Mapping[str, Any], model: Any) -> types.Type:

@@ -180,11 +180,10 @@ def declared_values(typ: Type, decl: Domain[Any], model: Any) -> InitialValues:
 
 def _field_values(typ: types.RecordType, decl: domains.Record, model: Any) -> list[InitialValues]:
     """Return the initial values of each field of a record. A default in its class takes precedence."""
-    defaults = decl.defaults if isinstance(decl, domains.ClassRecord) else {}
     parts = []
     for (name, field), field_type in zip(decl.fields.items(), typ.types, strict=True):
-        if name in defaults:
-            parts.append(initial_values(field_type, defaults[name], model))
+        if isinstance(decl, domains.ClassRecord) and name in decl.defaults:
+            parts.append(decl.for_field(name, initial_values, field_type, decl.defaults[name], model))
         else:
             parts.append(declared_values(field_type, field, model))
     return parts
@@ -209,7 +208,8 @@ def _to_initial_value(typ: Type, value: Any, model: Any) -> Plain:
         unknown = [key for key in value if key not in typ.keys]
         if missing or unknown:
             problem = f"no value for {typ.domain.show(missing[0])}" if missing else f"{unknown[0]!r} is no key"
-            raise ModelMistake(f"{problem} of {typ}", "give a value for every key of the map, and for no other")
+            remedy = "give a value for every key of the map, and for no other" if value else domains.DICT_REMEDY
+            raise ModelMistake(f"{problem} of {typ}", remedy)
         return tuple(_to_initial_value(typ.element_type, value[key], model) for key in typ.keys)
 
     if isinstance(value, list | tuple) and _is_per_key(typ, value):
