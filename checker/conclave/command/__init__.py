@@ -11,7 +11,8 @@ Start with ``main.py``, which dispatches to one module per subcommand. Each has 
 * ``tla/`` writes a model as TLA+, for ``export.py``.
 * ``manual/`` finds what ``conclave help`` shows.
 * ``watch.py`` repeats a command when a file is saved, and ``forked_command.py`` starts each repetition.
-* ``api.py`` is the Python interface, and ``public_names.py`` lists what ``import conclave`` offers.
+* ``api.py`` is the Python interface, with the classes of its annotations in ``api_types.py``.
+  ``public_names.py`` lists what ``import conclave`` offers.
 * ``new_election/`` has the files that ``conclave new`` writes, and ``new_executable.py`` writes those in other
   languages. ``new_copy.py`` has the text for ``--from``.
 """

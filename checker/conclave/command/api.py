@@ -17,18 +17,21 @@ from os.path import relpath
 from typing import TYPE_CHECKING, Any
 
 from conclave.base.locks import API_LOCK
+from conclave.language.model import Model
 
 if TYPE_CHECKING:
-    from conclave.checking.settings.result import SafeSettings
-    from conclave.command.reports.standalone.standalone_page import StandalonePage
-    from conclave.explaining.failover.result import FailoverTimes
-    from conclave.language.model import Model
-    from conclave.regression.comparing.upgrading import UpgradeResult
-    from conclave.regression.faults.rows import FaultTable
-    from conclave.semantics.results.verdict import Run
-    from conclave.semantics.traces.trace import Trace
-    from conclave.systems.actors.actor import Actor, Actors
-    from conclave.systems.conformance.conform import Conformance
+    from conclave.command import api_types
+else:
+
+    class _LazyTypes:
+        """Stands for ``api_types.py``, so that a user's tools can evaluate the annotations."""
+
+        def __getattr__(self, name):
+            from conclave.command import api_types
+
+            return getattr(api_types, name)
+
+    api_types = _LazyTypes()
 
 
 _EXPLORE_SECONDS = 60.0
@@ -81,7 +84,7 @@ _WANTS_PROOF = ContextVar("wants proof", default=False)
 @API_LOCK.synchronized
 @library_call
 def check(
-    model: type[Model | Actor] | Model | str | PathLike[str],
+    model: type[Model | api_types.Actor] | Model | str | PathLike[str],
     *,
     properties: str | Sequence[str] = (),
     engine: str = "auto",
@@ -90,7 +93,7 @@ def check(
     threads: int | None = None,
     options: Mapping[str, Any] | None = None,
     **parameters: Any,
-) -> Run:
+) -> api_types.Run:
     """Check one configuration of a model, as ``conclave run`` does.
 
     model: a class, a shipped name such as ``"bully"``, or a path such as ``"my_election.py:MyElection"``.
@@ -198,7 +201,7 @@ def _notes_on_where(model: Model) -> list[str]:
 @API_LOCK.synchronized
 @library_call
 def check_faults(
-    model: type[Model | Actor] | str | PathLike[str],
+    model: type[Model | api_types.Actor] | str | PathLike[str],
     *,
     pairs: bool = False,
     properties: str | Sequence[str] = (),
@@ -206,7 +209,7 @@ def check_faults(
     memory: str | None = None,
     threads: int | None = None,
     **parameters: Any,
-) -> FaultTable:
+) -> api_types.FaultTable:
     """Check a model without faults and with one of each, as ``conclave faults`` does.
 
     model, properties, memory, threads, parameters: as for ``check``, which also raises the same exceptions.
@@ -222,7 +225,6 @@ def check_faults(
     from conclave.base.errors import UsageError
     from conclave.command.plain_results import with_plain_strings
     from conclave.language.diagnostics.warnings import emit_warnings
-    from conclave.language.model import Model
     from conclave.language.parameter_text import parameters_from_keywords, parse_parameters
     from conclave.regression.faults.job import FaultTableQuestion
     from conclave.regression.faults.rows import FaultRow, FaultTable, Violation
@@ -261,7 +263,7 @@ def find_settings(
     seconds: float | None = None,
     memory: str | None = None,
     **parameters: Any,
-) -> SafeSettings:
+) -> api_types.SafeSettings:
     """Find the durations for which invariants hold, as ``conclave settings`` does.
 
     If there is no formula, the result has ``samples``, and ``sides`` with the nearest borders of each parameter.
@@ -283,7 +285,6 @@ def find_settings(
     from conclave.checking.settings.ranges import split_keywords
     from conclave.command.plain_results import with_plain_strings
     from conclave.language.diagnostics.warnings import emit_warnings
-    from conclave.language.model import Model
     from conclave.semantics.native.kernels.load_kernels import load_kernels
     from conclave.semantics.requests.memory_limit import default_memory, parse_memory
     from conclave.semantics.requests.request import Request
@@ -318,11 +319,11 @@ def measure_failover(
     memory: str | None = None,
     threads: int | None = None,
     **parameters: Any,
-) -> FailoverTimes:
+) -> api_types.FailoverTimes:
     """Measure how long a failover usually takes, by random runs, as ``conclave failover`` does.
 
     model, seconds, memory, threads: as for ``check``, which also raises the same exceptions.
-    runs: their number; by default 10 000, or fewer if they are long or their figures stand.
+    runs: their number; by default 10 000, or fewer if they are long or their figures are precise.
     seed: the same seed gives the same result.
     parameters: those of the model. Its faults, such as ``partitions=1``, strike in place of the leader's crash.
         Unless it has one of that name, ``cold=True`` is ``--cold``, ``least_latency=30`` is ``--least-latency 30``,
@@ -348,7 +349,6 @@ def measure_failover(
     from conclave.explaining.failover.planning import plan_experiment
     from conclave.explaining.failover.sampling import sample_failovers
     from conclave.language.diagnostics.warnings import emit_warnings
-    from conclave.language.model import Model
     from conclave.language.parameter_text import parameters_from_keywords
     from conclave.semantics.native.kernels.load_kernels import load_kernels
     from conclave.semantics.requests.memory_limit import default_memory, parse_memory
@@ -414,7 +414,7 @@ def check_upgrade(
     properties: str | Sequence[str] = (),
     seconds: float | None = None,
     **parameters: Any,
-) -> UpgradeResult:
+) -> api_types.UpgradeResult:
     """Check a rolling upgrade and its rollback, as ``conclave upgrade`` does.
 
     versions: the oldest first, each a class, a shipped name, a path, or a file in a commit such as ``"main:lock.py"``.
@@ -441,7 +441,7 @@ def check_upgrade(
         name, model = _resolve_model(version)
         return Release(name, find_version(name, find_model) if names_revision(name) else ModelVersion("", model), own)
 
-    def check_row(model: Model, name: str, names: Sequence[str], wider: int) -> Run:
+    def check_row(model: Model, name: str, names: Sequence[str], wider: int) -> api_types.Run:
         return replace(check(model, properties=names, seconds=seconds, wider=wider), name=name)
 
     releases = [release(version, own) for version, own in with_own_parameters(versions, old or {}, new or {})]
@@ -452,9 +452,8 @@ def check_upgrade(
     return upgrade.result
 
 
-def _resolve_model(model: type[Model | Actor] | Model | str | PathLike[str]) -> tuple[str, type[Model]]:
+def _resolve_model(model: type[Model | api_types.Actor] | Model | str | PathLike[str]) -> tuple[str, type[Model]]:
     from conclave.base.errors import UsageError
-    from conclave.language.model import Model
     from conclave.loading.find_model import find_model, unload_edited
     from conclave.systems.actors.actor import Actor
 
@@ -477,7 +476,6 @@ def _resolve_model(model: type[Model | Actor] | Model | str | PathLike[str]) -> 
 def _bind_model(model: object, name: str, cls: type[Model], parameters: Mapping[str, Any]) -> Model:
     """Bind ``parameters``, unless ``model`` is already an instance."""
     from conclave.base.errors import UsageError
-    from conclave.language.model import Model
     from conclave.language.parameter_text import instantiate, parameters_from_keywords
 
     if not isinstance(model, Model):
@@ -489,7 +487,9 @@ def _bind_model(model: object, name: str, cls: type[Model], parameters: Mapping[
 
 @API_LOCK.synchronized
 @library_call
-def explore(model: type[Model | Actor] | Model | str | PathLike[str], **asked: Any) -> StandalonePage:
+def explore(
+    model: type[Model | api_types.Actor] | Model | str | PathLike[str], **asked: Any
+) -> api_types.StandalonePage:
     """Return a self-contained HTML page for exploring a model, like ``conclave explore --output``.
 
     A notebook displays the page as the value of the cell.
@@ -524,15 +524,17 @@ def explore(model: type[Model | Actor] | Model | str | PathLike[str], **asked: A
         with within_memory(memory):
             bound = fit_sizes(bound, deadline.seconds and deadline.seconds * _SIZING_SHARE)
 
-    def check_in_time() -> Run:
-        result: Run = unwrap(check)(cls, seconds=deadline.remaining, **limits, **given)
+    def check_in_time() -> api_types.Run:
+        result: api_types.Run = unwrap(check)(cls, seconds=deadline.remaining, **limits, **given)
         return result
 
     return standalone_page(name, bound, check_in_time, memory=memory)
 
 
 @API_LOCK.synchronized
-def assert_holds(model: type[Model | Actor] | Model | str | PathLike[str], *properties: str, **asked: Any) -> None:
+def assert_holds(
+    model: type[Model | api_types.Actor] | Model | str | PathLike[str], *properties: str, **asked: Any
+) -> None:
     """Raise ``AssertionError`` unless the named properties hold (by default, all).
 
     The message includes a sequence diagram of each counterexample. A named property that does not apply to these
@@ -566,7 +568,7 @@ def assert_holds(model: type[Model | Actor] | Model | str | PathLike[str], *prop
 @API_LOCK.synchronized
 @library_call
 def conformance(
-    model: type[Model | Actor] | Model | str | PathLike[str],
+    model: type[Model | api_types.Actor] | Model | str | PathLike[str],
     system: Callable[..., Any],
     *,
     steps: int = 50_000,
@@ -574,7 +576,7 @@ def conformance(
     run: Sequence[str] | None = None,
     start: Mapping[str, Any] | None = None,
     **parameters: Any,
-) -> Conformance | None:
+) -> api_types.Conformance | None:
     """Test an implementation against a model, and raise ``AssertionError`` if they diverge.
 
     model, parameters: as for ``check``.
@@ -620,7 +622,7 @@ def conformance(
         name, cls = _resolve_model(model)
         bound, caveat = fit_sizes_with_caveat(_bind_model(model, name, cls, parameters))
         setup = ConformanceSetup(bound, system, caveat)
-        outcome: Conformance | Difference | None
+        outcome: api_types.Conformance | Difference | None
         if run is None:
             outcome = conform(setup, name, steps, runs)
         else:
@@ -634,7 +636,7 @@ def conformance(
     return outcome
 
 
-def replay(trace: Trace) -> Actors:
+def replay(trace: api_types.Trace) -> api_types.Actors:
     """Replay a counterexample of an ``Actor`` on live objects, and return them.
 
     The actors run in this thread, so printing, logging, exceptions and breakpoints work as usual.
