@@ -11,6 +11,9 @@ from pathlib import Path
 import pytest
 
 from conclave.command.main import main
+from conclave.language.parameter_text import parse_parameters
+from conclave.loading.find_model import find_model
+from tests.editing import edited
 
 
 @pytest.fixture(autouse=True)
@@ -173,3 +176,22 @@ def test_a_refused_copy_changes_nothing(folder: Path, words: str) -> None:
     (folder / "kept.py").write_text("mine")
     assert main(["new", *words.split()]) == 2
     assert {path.name: path.read_text() for path in folder.iterdir()} == {"kept.py": "mine"}
+
+
+@pytest.mark.parametrize("algorithm", ["ring", "bully"])
+def test_a_copy_begins_with_the_highest_identity_and_needs_no_internal_name(folder: Path, algorithm: str) -> None:
+    assert main(["new", "mine", "--from", algorithm]) == 0
+    assert "__" not in (folder / "mine.py").read_text()
+    cls = find_model("mine.py")
+    model = cls(**parse_parameters(cls, ["identities=3,9,5", "beginning=leader"]))
+    assert [model.leader_of(i) for i in model.Node] == [1, 1, 1]
+
+
+def test_a_copy_differs_from_its_original_only_by_the_edit(folder: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    """The messages of ``ring`` have one more field, which is always 0 with the default parameters."""
+    assert main(["new", "mine", "--from", "ring"]) == 0
+    file = folder / "mine.py"
+    file.write_text(edited(file.read_text(), "largest = max(", "largest = min("))
+    assert main(["diff", "ring", "mine.py", "n=2"]) == 1
+    text = capsys.readouterr().out
+    assert "begins to follow 0" in text and "no longer holds <(kind=ELECTION" in text and "starter" not in text

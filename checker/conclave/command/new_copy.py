@@ -29,7 +29,7 @@ _LEADER_AT_FIRST = """\
     leader = Map(
         Election.Node,
         Optional(Election.Node),
-        initial=lambda m: None if m.beginning == Beginning.NOBODY else m.__highest__(),
+        initial=lambda m: None if m.beginning == Beginning.NOBODY else max(m.Node, key=m.rank),
     )
 """
 

@@ -17,6 +17,7 @@ class FailureDetector(Partitions):
     ``wrong_suspicions=0``, the detector is *perfect* and adds no state bits. Otherwise it wrongly suspects a live node
     up to that many times per run (``UNLIMITED``: without limit). Each wrong suspicion is eventually revoked
     (``trust_again``, weakly fair), so the detector is *eventually perfect* in a run with finitely many of them.
+    ``suspected[i][j]`` is true during a wrong suspicion. A rule may set it to False, as when ``i`` hears from ``j``.
 
     Example::
 

@@ -91,7 +91,7 @@ class RuleComparison:
 
         self.has_open_sizes = any(map(open_sizes, (old, new, self._old.system.model, self._new.system.model)))
 
-        table = ValueTable()
+        table = ValueTable.between(old, new)
         with in_old():
             before = InterpretedVersion(StateObserver(_roomy(self._old), observed, table, shared), in_old, {})
         with in_new():

@@ -211,7 +211,7 @@ def behavior_difference(
     """
     if drift_rate_of(old.model) or drift_rate_of(new.model):
         return BehaviorDifference(unknown="with a drift_rate, runs cannot be compared one by one")
-    table = ValueTable()
+    table = ValueTable.between(old.model, new.model)
     try:
         with interruptible(old.deadline):
             with in_new():

@@ -5,9 +5,9 @@ Versions of a model are compared by observations alone, so their variables, rule
 
 import re
 from collections.abc import Hashable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
-from itertools import chain, product
-from typing import NamedTuple
+from dataclasses import dataclass, field, replace
+from itertools import chain, compress, product
+from typing import Any, NamedTuple
 
 import numpy as np
 from numpy.typing import NDArray
@@ -19,7 +19,8 @@ from conclave.engines.liveness.resolve import resolve_atoms
 from conclave.engines.liveness.run_graph import RunGraph
 from conclave.engines.search.exploration import Exploration
 from conclave.engines.search.handover import level_blocks
-from conclave.language.data.types import Plain, Type
+from conclave.language.data.data_types import UnionType
+from conclave.language.data.types import BagType, FifoType, IntType, Plain, RecordType, Type
 from conclave.language.election import Election
 from conclave.language.formulas.formula import Atom, atoms_of, steps_of
 from conclave.language.model import Model, State
@@ -69,12 +70,42 @@ class ValueTable:
     """The wording of each Boolean observation, by title."""
     spellings: dict[tuple[str, str], str] = field(default_factory=dict)
     """The first text of each value, by its title and its text without the names of fields, which may be renamed."""
+    unused_fields: dict[str, set[str]] = field(default_factory=dict)
+    """For each link, the fields of messages that only one version has, and that can have only one value."""
+
+    @classmethod
+    def between(cls, old: Model, new: Model) -> ValueTable:
+        table = cls()
+        for (name, before), after in zip(old.networks.items(), new.networks.values(), strict=False):
+            fewer, more = sorted((_message_fields(before.link), _message_fields(after.link)), key=len)
+            unused = {name for name in more.keys() - fewer.keys() if _has_one_value(more[name])}
+            if unused and 0 < len(fewer) < len(more):  # with as many fields, one has only been renamed
+                table.unused_fields |= dict.fromkeys(_link_titles(old, name), unused)
+        return table
 
     def intern(self, value: Hashable) -> int:
         return self.numbers.setdefault(value, len(self.numbers))
 
     def value(self, number: int) -> Hashable:
         return next(value for value, index in self.numbers.items() if index == number)
+
+
+def _message_fields(link: Type) -> dict[str, Type]:
+    """Return nothing unless all messages are records of one type."""
+    message = link.element_type if isinstance(link, FifoType | BagType) else None
+    return dict(message.fields) if isinstance(message, RecordType) and not isinstance(message, UnionType) else {}
+
+
+def _has_one_value(typ: Type) -> bool:
+    return isinstance(typ, IntType) and not typ.is_open and typ.size == 1
+
+
+def _show_without(unused: set[str], link: Any, messages: Any) -> str:
+    """Format the content of a link without some fields of its messages."""
+    fields = link.element_type.fields
+    is_kept = [name not in unused for name, _ in fields]
+    narrow = replace(link, element_type=replace(link.element_type, fields=tuple(compress(fields, is_kept))))
+    return str(narrow.show(tuple(tuple(compress(message, is_kept)) for message in messages)))
 
 
 def observation_ids(states: int, columns: Sequence[Column], table: ValueTable) -> NDArray[np.int64]:
@@ -121,7 +152,7 @@ def describe_change(before: Mapping[str, int], after: Mapping[str, int], table: 
             wording = table.wordings[title]
             parts.append(wording.begins if new else wording.ends)
         elif title in table.links and not (old and new):
-            parts.append(f"{title} gets {new}" if new else f"{title} is emptied of {old}")
+            parts.append(f"{title} gets {new}" if new else f"{title} no longer holds {old}")
         elif title in table.links and str(new).startswith(kept := f"{str(old)[:-1]}, "):
             parts.append(f"{title} gets {kept[0]}{str(new).removeprefix(kept)}")
         else:
@@ -322,7 +353,8 @@ def packed_states(exploration: Exploration) -> NDArray[np.uint64]:
 
 
 def _value_id(title: str, value_type: Type, value: Plain, table: ValueTable) -> int:
-    text = value_type.show(value)
+    unused = table.unused_fields.get(title)
+    text = _show_without(unused, value_type, value) if unused else value_type.show(value)
     spelling = table.spellings.setdefault((title, re.sub(r"\w+=", "", text)), text)
     return table.intern(spelling if value != () else ABSENT)
 
