@@ -225,9 +225,11 @@ class OpenTime(OpenNumber):
         return constant.numerator if constant.denominator == 1 else constant
 
 
+ROUNDS_DOWN = "it rounds down"
+ROUNDS = "it rounds"
 _NOT_LINEAR = {
-    "floordiv rshift": "it rounds; write / in place of //, since a duration need not be whole",
-    "int float round trunc floor ceil": "it rounds; leave that out, since a duration need not be whole",
+    "floordiv rshift": ROUNDS_DOWN,
+    "int float round trunc floor ceil": ROUNDS,
     "rtruediv rfloordiv": "it divides by that value",
     "mod rmod divmod rdivmod": "it takes a remainder",
     "pow rpow rlshift rrshift": "it takes a power",

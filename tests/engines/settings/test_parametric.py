@@ -12,6 +12,7 @@ from conclave.base.errors import UsageError
 from conclave.base.open_time import CannotOpen, value_at
 from conclave.engines.settings.parametric import ParametricAutomaton
 from conclave.engines.settings.polytope import Face
+from conclave.models.etcd import Etcd
 from conclave.semantics.requests.request import Request
 from conclave.semantics.transitions.evaluate_expr import evaluate
 
@@ -101,6 +102,13 @@ def test_a_duration_that_is_not_linear_is_refused(after):
     with pytest.raises(CannotOpen, match="the duration of retry is not linear in base") as refusal:
         opened(retrying(after)())
     assert refusal.value.position.file == __file__
+
+
+def test_only_the_author_is_told_not_to_round():
+    with pytest.raises(CannotOpen, match="it rounds down; write / in place of //"):
+        opened(retrying(lambda m: m.base // 3)())
+    with pytest.raises(CannotOpen, match=r"election_timeout: it rounds down$"):
+        opened(Etcd(n=2), election_timeout=(1000, 8000))
 
 
 Plain = retrying(lambda m: (m.extra, m.base))

@@ -15,7 +15,18 @@ from typing import Any
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.exact import as_fraction
 from conclave.base.form_text import form_text
-from conclave.base.open_time import CannotOpen, ChangesInBox, LinearForm, NeedsValue, OpenBox, Ranges, TooWide, value_at
+from conclave.base.open_time import (
+    ROUNDS,
+    ROUNDS_DOWN,
+    CannotOpen,
+    ChangesInBox,
+    LinearForm,
+    NeedsValue,
+    OpenBox,
+    Ranges,
+    TooWide,
+    value_at,
+)
 from conclave.engines.settings.lattice import DENSE, Lattice
 from conclave.engines.settings.polytope import Face, Polytope
 from conclave.engines.zones.automaton import Automaton
@@ -23,7 +34,7 @@ from conclave.engines.zones.space import ZoneSpace
 from conclave.engines.zones.symmetry import find_renamings, identity
 from conclave.engines.zones.undecided import Undecided
 from conclave.language.data.variant import copy_model, variant_of
-from conclave.language.diagnostics.source_positions import exception_position
+from conclave.language.diagnostics.source_positions import SHIPPED_DIRS, exception_position
 from conclave.language.model import Model
 from conclave.language.properties import Property
 from conclave.language.timeouts.durations import Duration
@@ -35,6 +46,8 @@ from conclave.language.timeouts.waits import control_copy
 from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.native.compiled import compile_native
 from conclave.semantics.transitions.system import IgnoredMessages
+
+_REMEDIES = {ROUNDS_DOWN: "write / in place of //", ROUNDS: "leave that out"}
 
 
 class ParametricAutomaton:
@@ -185,8 +198,12 @@ class ParametricAutomaton:
             yield
         except NeedsValue as need:
             problem = _not_linear(need.timeout, need.names, need.use) if need.timeout else _is_read(reader, need.names)
+            position = exception_position(need) or need.position
+            is_editable = position is None or not position.file.startswith(SHIPPED_DIRS)
+            if need.timeout and need.use in _REMEDIES and is_editable:
+                problem += f"; {_REMEDIES[need.use]}, since a duration need not be whole"
             refusal = TooWide if isinstance(need, ChangesInBox) else CannotOpen
-            raise refusal(need.names, problem, exception_position(need) or need.position) from None
+            raise refusal(need.names, problem, position) from None
         except Undecided as obstacle:
             raise CannotOpen((), str(obstacle)) from None
         except ModelMistake as mistake:
