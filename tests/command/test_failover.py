@@ -61,7 +61,15 @@ def test_a_row_that_fails_costs_no_other_and_the_page_has_the_curves(capsys, tmp
     )
     assert "restarts=1 silence=240: restarts cannot strike" in text
     assert [float(figures(text, f"silence={k}")[0][0]) for k in (240, 390)] == pytest.approx([190, 340], abs=6)
-    assert Path(page).read_text().count("<title>silence=390</title>") == 4
+    html = Path(page).read_text()
+    assert html.count('class="curve curve-1"') == 5  # four charts and the key
+    # The failover takes at most 240 ms with the one setting, and at least 290 ms with the other.
+    assert "<title>at most 260\nsilence=240: 100 % of the runs\nsilence=390: 0 % of the runs</title>" in html
+    assert "<title>longer than 260\nsilence=240: 0 % of the runs\nsilence=390: 100 % of the runs</title>" in html
+
+
+def test_the_table_says_that_no_run_had_two_leaders(capsys):
+    assert figures(output(f"{STANDBY} --runs 50", capsys), "had two leaders") == [["0 of 50 runs"]]
 
 
 def test_runs_that_never_recover_fail(capsys):

@@ -34,6 +34,8 @@ _COLORS = 6
 _DASHES = ("none", "7 4", "2 3", "9 3 2 3")
 """They tell curves apart where colors repeat, or cannot be seen."""
 _POINTS = 160
+_STRIPS_PER_LINE = 10
+"""Between two lines of the grid, so many times show their values on hover."""
 
 Curve = tuple[int, str, Distribution]
 """The number of a row, its label, and its values."""
@@ -101,7 +103,8 @@ class _Chart:
             *self._scales(),
             element("text", axis, x=_LEFT + _WIDTH / 2, y=_TOP + _HEIGHT + 38, class_="name"),
             element("rect", x=_LEFT, y=_TOP, width=_WIDTH, height=_HEIGHT, class_="frame"),
-            *(self._line(*curve) for curve in self._curves),
+            *(self._line(number, distribution) for number, _, distribution in self._curves),
+            *self._strips(),
             viewBox=f"0 0 {_LEFT + _WIDTH + 24} {_TOP + _HEIGHT + 44}",
             class_="region",
             role="img",
@@ -109,14 +112,26 @@ class _Chart:
         )
         return element("figure", picture, element("figcaption", meaning, class_="muted"))
 
-    def _line(self, number: int, label: str, distribution: Distribution) -> Markup:
+    def _line(self, number: int, distribution: Distribution) -> Markup:
         times = np.linspace(0, self._end, _POINTS)
-        shares = np.searchsorted(distribution.values, times, side="right") / distribution.values.size
-        heights = [*map(self._height, shares)]
+        heights = [self._height(_share_within(time, distribution)) for time in times]
         if self._is_tail and 0 in heights:  # along the axis, it would claim a share that the runs do not show
             heights = heights[: heights.index(0) + 1]
         points = [f"{self._x(time):.1f},{_y(height):.1f}" for time, height in zip(times, heights, strict=False)]
-        return element("polyline", element("title", label), points=" ".join(points), **_stroke(number))
+        return element("polyline", points=" ".join(points), **_stroke(number))
+
+    def _strips(self) -> Iterator[Markup]:
+        """Cover the chart with strips, each of which has the values of all curves at one time as its tooltip."""
+        step = float(round_values(0, self._end)[1]) / _STRIPS_PER_LINE
+        for k in range(1, floor(self._end / step - 0.5) + 1):
+            lines = [f"{'longer than' if self._is_tail else 'at most'} {k * step:.10g}"]
+            for _, label, distribution in self._curves:
+                share = _share_within(k * step, distribution)
+                percent = f"{100 * (1 - share if self._is_tail else share):.4g} % of the runs"
+                lines.append(f"{label}: {percent}" if len(self._curves) > 1 else percent)
+            left, right = (round(self._x((k + side) * step), 1) for side in (-0.5, 0.5))
+            place = {"x": left, "y": _TOP, "width": round(right - left, 1), "height": _HEIGHT}
+            yield element("rect", element("title", "\n".join(lines)), class_="strip", **place)
 
     def _height(self, share: float) -> float:
         """Return where a share of finished runs is drawn, from 0 to 1."""
@@ -138,6 +153,10 @@ class _Chart:
 
     def _x(self, time: float) -> float:
         return _LEFT + _WIDTH * float(time) / self._end
+
+
+def _share_within(time: float, distribution: Distribution) -> float:
+    return int(np.searchsorted(distribution.values, time, side="right")) / distribution.values.size
 
 
 def _y(height: float) -> float:

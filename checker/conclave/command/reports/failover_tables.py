@@ -143,7 +143,9 @@ def tables(rows: Sequence[Row]) -> list[Table]:
             if any(intervals):
                 figures.append([f"{'  ' * (len(rows) > 1)}  {_CONFIDENCE}", *intervals, *[""] * has_marks])
 
-    seen = {NEVER_RECOVERED, *(failure for _, times in labeled_times for failure in times.failures)} - {LATE}
+    seen = {NEVER_RECOVERED, TWO_LEADERS, *(failure for _, times in labeled_times for failure in times.failures)} - {
+        LATE
+    }
     facts: dict[str, Callable[[FailoverTimes], str]] = {
         failure.words: partial(_failed, failure) for failure in reversed(FAILURES) if failure in seen
     }
@@ -302,7 +304,7 @@ def _notes(times: FailoverTimes) -> Iterator[str]:
     if times.ended_by is not None:
         yield "Ctrl-C has ended the runs" if times.ended_by is Cause.INTERRUPT else "--seconds has ended the runs"
     elif times.is_shortened and times.is_precise:
-        yield f"the runs have stopped since their figures stand; --runs {DEFAULT_RUNS} may show rarer failures"
+        yield f"the runs have stopped since the figures are precise; --runs {DEFAULT_RUNS} may show rarer failures"
     elif times.is_shortened:
         yield f"the runs are long, so they are fewer; --runs {DEFAULT_RUNS} takes all"
 
