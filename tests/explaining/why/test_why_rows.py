@@ -6,7 +6,21 @@ from pathlib import Path
 
 import pytest
 
-from conclave import Election, Map, Network, Optional, Range, Var, receive, rule, timeout, when
+from conclave import (
+    Election,
+    Map,
+    Model,
+    Network,
+    Optional,
+    Range,
+    Var,
+    invariant,
+    receive,
+    rule,
+    step_property,
+    timeout,
+    when,
+)
 from conclave.command.main import main
 from conclave.command.reports.why_text import SliceLayout
 from conclave.explaining.why.questions import rule_table
@@ -59,6 +73,40 @@ def test_nodes_with_the_same_values_share_a_row_and_an_innocent_leader_has_none(
 @pytest.mark.parametrize("prop", ["filled", "lasts"])
 def test_an_own_invariant_has_its_own_line(prop):
     assert rows(bugs.Tank, prop) == ["return self.level > 0 → false", "level = 0 since step 2 (drain)"]
+
+
+class Conjunctions(Model):
+    x = Var(Range(2))
+    y = Var(Range(2))
+
+    @rule
+    def up(self):
+        self.x = 1
+
+    @invariant
+    def on_several_lines(self):
+        return (
+            self.y == 0  # true
+            and self.x == 0
+        )
+
+    @invariant
+    def nested(self):
+        return self.y == 0 and (self.x == 0 or self.y == 1) and self.y < 2
+
+    @step_property
+    def keeps(self, after):
+        return after.y == self.y and after.x == self.x
+
+
+@pytest.mark.parametrize(
+    ("prop", "part"),
+    [("on_several_lines", "self.x == 0"), ("nested", "self.x == 0 or self.y == 1"), ("keeps", "after.x == self.x")],
+)
+def test_a_false_conjunction_stands_once_with_its_false_part(prop, part):
+    line, *values = rows(Conjunctions, prop)
+    assert line.endswith(f"→ false (the false part: {part})")
+    assert "x = 1 since step 1 (up)" in " ".join(values) and "return" not in " ".join(values)
 
 
 def test_a_step_property_has_the_values_before_and_after():

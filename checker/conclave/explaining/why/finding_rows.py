@@ -27,6 +27,8 @@ def _brief_lines(finding: DecidingFact) -> Iterator[DecidingLine]:
 
 
 def result_text(line: DecidingLine) -> str:
+    if line.false_part:
+        return f"→ false (the false part: {line.false_part})"
     return "" if line.result is None else f"→ {str(line.result).lower()}"
 
 

@@ -36,6 +36,7 @@ class DecidingLine:
     step: the step that executed the line; None if the run has no such step, as with a guard that is false.
     note: a further fact about the line.
     is_detail: whether brief output leaves the line out.
+    false_part: the operand that makes a conjunction false.
     """
 
     position: Position
@@ -45,6 +46,7 @@ class DecidingLine:
     step: int | None = None
     note: str = ""
     is_detail: bool = False
+    false_part: str = ""
 
 
 @dataclass(frozen=True)

@@ -17,6 +17,7 @@ from conclave.diagnosing.recording.events import BranchKind, Cell, Recording, Si
 from conclave.engines.counterexamples.confirm import Observer, atom_function
 from conclave.explaining.why.questions.listing import Listing
 from conclave.explaining.why.questions.reads import calls_by_node, cells_behind, questions_about
+from conclave.explaining.why.slicing.wording import false_part
 from conclave.language.classes.referenced_names import reachable_names
 from conclave.language.data.shallow_copy import shallow_copy
 from conclave.language.diagnostics.source_positions import position_of
@@ -144,8 +145,9 @@ class BadState:
             successor = shallow_copy(self._model)
             successor.load(after)
             values = self._recorder.call(prop.method, before, successor).values
-            if site := next((value.site for value in values if value.site), None):
-                return DecidingLine(site.position, site.text, False)
+            if (value := next((value for value in values if value.site), None)) and (site := value.site):
+                parts = (false_part(branch) for branch in value.branches if branch.site.text == site.text)
+                return DecidingLine(site.position, site.text, False, false_part=next(parts, ""))
         position = position_of(prop.method)
         return None if position is None else _line_at(position)
 

@@ -170,8 +170,10 @@ def _execution(line: DecidingLine) -> object:
 
 
 def _is_part(line: DecidingLine, other: DecidingLine) -> bool:
-    is_beside = (line.position.file, line.position.line) == (other.position.file, other.position.line)
-    if not is_beside or line is other:
+    # The condition in a statement of several lines may begin below it.
+    is_its_condition = line.source == other.source and other.result is not None
+    is_beside = line.position.line == other.position.line or is_its_condition
+    if line.position.file != other.position.file or not is_beside or line is other:
         return False
     if line.result is not None:  # as in a comprehension
         return not line.readings and line.source != other.source and line.source in other.source

@@ -63,7 +63,15 @@ class Wording:
         if reads_only_arguments(branch):  # as in ``sender < i``
             readings = tuple(dict.fromkeys(Reading(value.name, value.shown) for value in values))
         result = None if branch.kind is BranchKind.LOOP else branch.result
-        return DecidingLine(site.position, site.text, result, readings, step, is_detail=is_trivial(branch))
+        return DecidingLine(
+            site.position,
+            site.text,
+            result,
+            readings,
+            step,
+            is_detail=is_trivial(branch),
+            false_part=false_part(branch),
+        )
 
     def assignments(self, values: Iterable[Value], at: int, step: int | None) -> Iterator[DecidingLine]:
         """Yield the lines of one function that have assigned the local variables behind some values."""
@@ -194,6 +202,16 @@ class Wording:
         if start is None:
             return ""
         return f" (timer ran {start.waited} from {start.origin})"
+
+
+def false_part(branch: Branch) -> str:
+    """Return the operand that makes a conjunction false, if that is a result or an assertion; otherwise ""."""
+    match branch:
+        case Branch(BranchKind.RESULT | BranchKind.ASSERTION, Site(node=ast.BoolOp(ast.And(), parts)), False):
+            for operand in branch.operands[-1:]:
+                part = next(part for part in parts if operand.site.node in ast.walk(part))
+                return operand.site.text if part is operand.site.node else ast.unparse(part)
+    return ""
 
 
 def reads_state(branch: Branch) -> bool:
