@@ -12,7 +12,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from conclave import UNLIMITED, check
-from conclave.command.reports.outputs.itf import itf_type, itf_value, trace_itf
+from conclave.command.reports.outputs.itf import OUTPUT, itf_type, itf_value, trace_itf
 from conclave.language.data.data_types import ClassType
 from conclave.language.data.ever_sent import SentSetType
 from conclave.language.data.types import (
@@ -158,3 +158,10 @@ def test_model_error_is_reported_in_the_metadata() -> None:
     told = json.loads(trace_itf(trace))
     assert len(told["states"]) == 4
     assert told["#meta"]["error"].startswith("win(i=0): ")
+
+
+def test_the_file_names_the_violated_property() -> None:
+    result = check("bully", n=2, wrong_suspicions=1, properties="uniqueness")
+    assert OUTPUT.of_run is not None
+    meta = json.loads(OUTPUT.of_run(result) or "")["#meta"]
+    assert (meta["status"], meta["property"]) == ("violation", "uniqueness")

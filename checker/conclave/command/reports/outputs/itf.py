@@ -24,7 +24,7 @@ from conclave.language.data.ever_sent import SentSetType
 from conclave.language.data.types import Plain, Type
 from conclave.language.data.variant import SIZES, VARIANT
 from conclave.language.model import State
-from conclave.semantics.results.verdict import Run
+from conclave.semantics.results.verdict import Outcome, Run
 from conclave.semantics.traces.shown_variables import hidden_names
 from conclave.semantics.traces.trace import Trace
 
@@ -34,8 +34,8 @@ _LONG_AGO = -(10**15)
 """The instant 0, which precedes every reading of a clock. The readings count from the start of the run."""
 
 
-def trace_itf(trace: Trace) -> str:
-    """Return the trace as JSON text.
+def trace_itf(trace: Trace, violated: str = "") -> str:
+    """Return the trace as JSON text. ``violated`` is the name of the property that it refutes, if any.
 
     In a lasso, ``loop`` is the index of the state that follows the last one. A final model error has no successor
     state, so it is reported in ``#meta``.
@@ -57,6 +57,8 @@ def trace_itf(trace: Trace) -> str:
         "description": masked(" ".join([name, *assignments])),
     }
     meta["varTypes"] = {_ACTION_KEY: "Str", **_variable_types(trace)}
+    if violated:
+        meta |= {"status": "violation", "property": violated}
     if trace.fault is not None:
         meta["status"] = "violation"
         meta["error"] = f"{trace.steps[-1].step}: {trace.fault}"
@@ -162,8 +164,10 @@ def itf_value(typ: Type, value: Plain) -> Any:
 
 
 def _render_first_trace(run: Run) -> str | None:
-    trace = next((verdict.trace for verdict in run.with_traces), None)
-    return None if trace is None else trace_itf(trace)
+    verdict = next(iter(run.with_traces), None)
+    if verdict is None or verdict.trace is None:
+        return None
+    return trace_itf(verdict.trace, verdict.property if verdict.outcome is Outcome.VIOLATED else "")
 
 
 OUTPUT = OutputFormat(
