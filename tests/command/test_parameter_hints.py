@@ -9,7 +9,7 @@ from conclave import Election, Map, Model, Param, Party, check, rule, when
 from conclave.base.errors import UsageError
 from conclave.command.main import main
 from conclave.diagnosing.hints.idle_parameters import idle_parameters
-from conclave.language.parameter_text import parse_parameters
+from conclave.language.parameter_text import parameters_from_keywords, parameters_from_table, parse_parameters
 from conclave.regression.suites.grid import parse_ranges
 
 
@@ -79,3 +79,17 @@ def test_a_list_of_truth_values_is_a_range():
 def test_lists_give_a_grid(capsys):
     assert main(["run", "chang-roberts", "n=2", "order=fifo,any", "--property", "uniqueness"]) == 0
     assert "order=fifo  ✓\n  order=any   ✓" in capsys.readouterr().out
+
+
+@pytest.mark.parametrize("name", ["slow_links", "suspends", "drift_rate", "skew", "clock_steps"])
+def test_a_model_without_durations_may_turn_off_a_fault_of_time(name):
+    assert parse_parameters(Knobs, [f"{name}=0", "size=2"]) == {"size": 2}
+    assert parameters_from_keywords(Knobs, {name: 0}) == parameters_from_table(Knobs, {name: 0}) == {}
+
+    class WithConstant(Knobs):
+        pass
+
+    setattr(WithConstant, name, 3)
+    for model, setting in (Knobs, f"{name}=1"), (WithConstant, f"{name}=0"):
+        with pytest.raises(UsageError, match=f"has no parameter {name}"):
+            parse_parameters(model, [setting])
