@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+from pathlib import Path
 
 import pytest
 
@@ -43,3 +44,16 @@ def test_own_parameters_come_first_and_refused_faults_are_set_apart(capsys: pyte
     assert "no effect with these defaults: hangs, pauses, drift, party_cuts\n" in text
     for name in Bully.declared_parameters.keys() - listed:
         assert main(["run", "bully", f"{name}=1"]) == EXIT_USAGE
+
+
+@pytest.mark.parametrize(
+    ("of_module", "of_class", "summary"), [("Mine.", "", "Mine."), ("Mine.", "Its own.", "Its own."), ("", "", "")]
+)
+def test_a_model_is_described_by_its_author(
+    of_module: str, of_class: str, summary: str, tmp_path: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
+    file = tmp_path / "described.py"
+    body = f"    {of_class!r}\n" * bool(of_class) + "    def is_leader(self, i):\n        return i == 0\n"
+    file.write_text(f"{of_module!r}\nfrom conclave import Election\nclass Mine(Election):\n{body}")
+    assert main(["list", str(file), "--json"]) == 0
+    assert json.loads(capsys.readouterr().out)[0]["summary"] == summary

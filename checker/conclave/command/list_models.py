@@ -84,8 +84,9 @@ def _show_model(entry: dict[str, Any], model: type[Any]) -> None:
     from conclave.loading.find_model import violated_by_mistake
     from conclave.semantics.traces.trace_text import printable
 
-    print(f"{entry['name']} ({entry['class']} in {entry['file']})\n")
-    print(printable(_without_markup("\n\n".join(facts.paragraphs_of(model)))))
+    print(f"{entry['name']} ({entry['class']} in {entry['file']})")
+    if description := "\n\n".join(facts.paragraphs_of(model)):
+        print(f"\n{printable(_without_markup(description))}")
 
     if violated_by_mistake(model):
         print(f"\nIt violates {model.shows} where {facts.assignments(facts.failing_parameters(model))}.")

@@ -6,7 +6,9 @@ from typing import Any
 
 from conclave.base.errors import Position
 from conclave.base.masking import masked
+from conclave.language.classes.bytecode import is_user_class
 from conclave.language.classes.time_inference import is_time_parameter
+from conclave.language.diagnostics.source_positions import is_shipped_model
 from conclave.language.election import Election
 from conclave.language.faults.store_faults import store_budget
 from conclave.language.faults.survived import survived_faults
@@ -49,7 +51,15 @@ def describe(name: str, model: type[Any]) -> dict[str, Any]:
 
 
 def paragraphs_of(documented: object) -> list[str]:
-    return (inspect.getdoc(documented) or "").strip().split("\n\n")
+    doc = _doc_of_model(documented) if isinstance(documented, type) else inspect.getdoc(documented)
+    return (doc or "").strip().split("\n\n")
+
+
+def _doc_of_model(model: type) -> str:
+    """Return the docstring of the class, of its module, or of a base. That of ``Election`` describes no model."""
+    bases = (base for base in model.__mro__ if is_user_class(base) or is_shipped_model(base))
+    owners = (owner for base in bases for owner in (base, sys.modules.get(base.__module__)) if owner)
+    return inspect.cleandoc(next((owner.__doc__ for owner in owners if owner.__doc__), ""))
 
 
 def summary_of(model: type[Any]) -> str:
