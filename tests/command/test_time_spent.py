@@ -35,7 +35,7 @@ def clauses(result, activities, *answers):
     [
         (5, {"compilation": 2.5}, "; 30% went into searches; slow_links=0 asks less"),
         (5, {"compilation": 6}, "; 60% went into compilation; n=4 asks less"),
-        (3, {"waiting for attempts": 4}, "; 70% went into searches; slow_links=0 asks less"),
+        (3, {"waiting for cheaper searches": 4}, "; 70% went into searches; slow_links=0 asks less"),
     ],
 )
 def test_the_longest_row_of_the_plan_is_named(n, activities, expected):

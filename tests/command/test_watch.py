@@ -175,7 +175,7 @@ def test_a_line_for_each_configuration_that_has_changed(tmp_path: Path, capsys: 
         last = PreviousCheck(file)
         last.report_changes({name: {"agreement": outcome, "states": ["7"]} for name in ("three", "four")})
     lines = ["changed: three: violated now: agreement (3 steps)", "changed: four: violated now: agreement (3 steps)"]
-    assert capsys.readouterr().out.splitlines() == [*lines, "nothing has changed"]
+    assert capsys.readouterr().out.splitlines() == [*lines, "no result has changed"]
     PreviousCheck(file).report_changes({"three": {"agreement": ["holds"], "states": ["8"]}})
     PreviousCheck(file).report_changes({"four": {"agreement": ["holds"], "states": ["7"]}})  # known from before
     assert capsys.readouterr().out == "changed: holds now: agreement; states: 7 → 8\nchanged: holds now: agreement\n"

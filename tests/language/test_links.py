@@ -148,7 +148,7 @@ def test_a_fault_whose_step_is_removed_is_refused() -> None:
     assert describe_faults(Immortal()) == "no faults"
     with pytest.raises(UsageError, match="crashes=1 has no effect on Immortal: Immortal has removed the fault crash"):
         Immortal(crashes=1)
-    assert describe_faults(Fragile(crashes=1)) == "the fault fail"
+    assert describe_faults(Fragile(crashes=1)) == 'the fault "fail" that the model defines'
 
 
 def test_a_computed_default_that_would_leave_its_fault_off_is_refused() -> None:

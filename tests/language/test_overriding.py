@@ -110,7 +110,10 @@ def test_variants_of_algorithms_and_shipped_models_are_accepted():
     ("body", "words"),
     [
         ("", "at most 1 crash, at most 1 restart"),
-        ("    @override" + ROLES["fault"], "at most 1 crash, at most 1 restart, the fault restart"),
+        (
+            "    @override" + ROLES["fault"],
+            'at most 1 crash, at most 1 restart, the fault "restart" that the model defines',
+        ),
     ],
 )
 def test_the_scope_names_the_steps_that_are_there(body, words):

@@ -10,7 +10,7 @@ from dataclasses import dataclass
 COMPILATION = "compilation"
 AUDIT = "audit"
 REDUCTIONS = "proofs of reductions"
-WAITING = "waiting for attempts"
+WAITING = "waiting for cheaper searches"
 
 
 @dataclass

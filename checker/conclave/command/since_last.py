@@ -61,7 +61,7 @@ class PreviousCheck:
             lines = [f"changed: {line}" for line in _changes(self._before, current)]
             if len(lines) > _MAX_LINES:
                 lines[_MAX_LINES:] = [f"and {len(lines) - _MAX_LINES} more"]
-            print("\n".join(lines) or "nothing has changed", flush=True)
+            print("\n".join(lines) or "no result has changed", flush=True)
 
 
 def _changes(before: Summaries, current: Summaries) -> Iterator[str]:

@@ -66,7 +66,7 @@ def test_a_growing_variable_is_named_first(declaration: str, statement: str, siz
     assert f"states are in {name} (" in text
     variety = rf"{name} takes at least \d+ values"
     if "Map(" in declaration:
-        variety = rf"the entries of {name} come in at least \d+ combinations"
+        variety = rf"{name}, as a whole, takes at least \d+ values"
     assert re.fullmatch(rf"stopped; (\d+ messages can pile up on one link of net|{variety})", brief_reason(text))
 
 

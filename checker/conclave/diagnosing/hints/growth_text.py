@@ -188,7 +188,7 @@ def _describe_variety(variable: ShownVariable, count: int) -> str:
     """``count`` is about the whole variable, and may exceed the values of each of its parts."""
     name = variable.name if variable.label == variable.name else f"the time {variable.label}"
     if isinstance(variable.type, MapType):
-        return f"the entries of {name} come in at least {count} combinations"
+        return f"{name}, as a whole, takes at least {count} values"
     return f"{name} takes at least {count} values"
 
 
