@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 from fractions import Fraction
+from functools import cache
 from itertools import permutations
 
 import pytest
@@ -14,13 +15,17 @@ from conclave.checking.run_engine import run_engine
 from conclave.engines.liveness.costs import bounds as engine
 from conclave.engines.liveness.run_graph import RunGraph
 from conclave.engines.search.exploration import explore
-from conclave.language.model import Model
+from conclave.language.model import Model, State
 from conclave.language.params import UNLIMITED
+from conclave.models.bully import Bully
 from conclave.models.chang_roberts import ChangRoberts, Status
+from conclave.models.lamport import Lamport
 from conclave.regression.suites.compare import bounds_entry
+from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.costs import COST_KINDS, Cost
 from conclave.semantics.results.verdict import Run
+from conclave.specs.election import agreed
 from tests.examples.runs import Resend, ResendStrongly, Ties
 from tests.random_cases import large
 
@@ -83,6 +88,26 @@ def test_chang_roberts_on_average_over_all_orders(n: int) -> None:
     assert len(totals) == len(list(permutations(range(n))))
     harmonic = sum(Fraction(1, k) for k in range(1, n + 1))
     assert Fraction(sum(total or 0 for total in totals), len(totals)) == n * harmonic
+
+
+@pytest.mark.parametrize("model", [Bully(n=3), Lamport(n=3, idle_ticks=0)], ids=["bully", "lamport"])
+def test_a_graph_without_cycles_needs_no_search_for_sccs(model: Model, monkeypatch: pytest.MonkeyPatch) -> None:
+    """The reference is a recursion over the interpreter's states."""
+    interpreter = Interpreter(model)
+
+    @cache
+    def span(state: State, stops_if_agreed: bool) -> tuple[int, int]:
+        outcomes = [one for one in interpreter.outcomes(state) if one.state is not None]
+        if not outcomes or (stops_if_agreed and interpreter.evaluate(agreed, state)):
+            return 0, 0
+        totals = [len(one.sent) + rest for one in outcomes for rest in span(one.state, stops_if_agreed)]
+        return min(totals), max(totals)
+
+    monkeypatch.delattr(engine, "find_sccs")
+    found = {cost.what: cost for cost in compute_costs(RunGraph(explore(Request(model, memory=MEMORY), ())))}
+    (initial,) = interpreter.initial_states()
+    for what, stops_if_agreed in (("messages", True), ("all messages", False)):
+        assert (found[what].fewest.value, found[what].most.value) == span(initial, stops_if_agreed)
 
 
 def test_bounds_are_attained_by_runs_that_the_interpreter_counts() -> None:

@@ -14,6 +14,7 @@ from conclave.base.errors import ModelFault
 from conclave.engines.counterexamples.confirm import Observer
 from conclave.engines.liveness.costs import bounds as engine
 from conclave.engines.liveness.graph.csr import Graph
+from conclave.engines.liveness.graph.scc import Sccs, acyclic_sccs
 from conclave.engines.liveness.run_graph import RunGraph, weigh_transitions
 from conclave.language.election import Election
 from conclave.language.formulas.formula import Atom, atom
@@ -35,21 +36,23 @@ def compute_costs(runs: RunGraph) -> tuple[Cost, ...]:
     model = runs.exploration.model
     has_followers = getattr(type(model), "leader_of", None) is not Election.leader_of
     goal = election_goal(model) if has_followers else None
+    graph = runs.ltl_graph.graph
+    acyclic = acyclic_sccs(graph.offsets, graph.targets)
     costs = []
     for unit, weights_of in (("messages", message_weights), ("steps", _step_weights)):
         # Stuttering at the end of a run is free.
         weights = np.insert(weights_of(runs), runs.graph.offsets[runs.ltl_graph.idle + 1], 0)
         if goal is not None:
-            costs.append(_cost_until_goal(runs, unit, goal, weights))
-        costs.append(_total_cost(runs, unit, weights))
+            costs.append(_cost_until_goal(runs, unit, goal, weights, acyclic))
+        costs.append(_total_cost(runs, unit, weights, acyclic))
     return tuple(sorted(costs, key=lambda cost: COST_KINDS.index(cost.what)))
 
 
-def _cost_until_goal(runs: RunGraph, unit: str, goal: Atom, weights: NDArray[Any]) -> Cost:
+def _cost_until_goal(runs: RunGraph, unit: str, goal: Atom, weights: NDArray[Any], acyclic: Sccs | None) -> Cost:
     is_goal = goal_states(runs, goal)
     graph = runs.ltl_graph.graph
     reached = runs.ltl_graph.extend_states(is_goal)
-    bounds = engine.cost_bounds(graph, reached, edge_weights=weights, fairness=runs.ltl_graph.fairness)
+    bounds = engine.cost_bounds(graph, reached, edge_weights=weights, fairness=runs.ltl_graph.fairness, acyclic=acyclic)
 
     # Among the runs that attain the maximum, prefer one that reaches the goal.
     reaches = bounds.most_to_goal.value is not None and bounds.most_to_goal.value == bounds.most.value
@@ -59,10 +62,10 @@ def _cost_until_goal(runs: RunGraph, unit: str, goal: Atom, weights: NDArray[Any
     return Cost(unit, goal.name, *(_confirm(runs, unit, goal, bound) for bound in ends))
 
 
-def _total_cost(runs: RunGraph, unit: str, weights: NDArray[Any]) -> Cost:
+def _total_cost(runs: RunGraph, unit: str, weights: NDArray[Any], acyclic: Sccs | None) -> Cost:
     graph = runs.ltl_graph.graph
     nowhere = np.zeros(graph.states, np.bool_)
-    bounds = engine.cost_bounds(graph, nowhere, edge_weights=weights, fairness=runs.ltl_graph.fairness)
+    bounds = engine.cost_bounds(graph, nowhere, edge_weights=weights, fairness=runs.ltl_graph.fairness, acyclic=acyclic)
 
     # Among the runs that attain the maximum, prefer one that ends.
     ends = bounds.most_to_end.value is not None and bounds.most_to_end.value == bounds.most.value

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from random import Random
 
 import networkx as nx
@@ -13,6 +14,7 @@ from conclave.engines.liveness.costs.bounds import CostBounds, Extremum, cheapes
 from conclave.engines.liveness.graph.csr import Graph
 from conclave.engines.liveness.graph.fairness import FairnessGroups
 from conclave.engines.liveness.graph.lasso import Path
+from conclave.engines.liveness.graph.scc import acyclic_sccs
 from conclave.language.formulas.formula import always, always_eventually, atom, step
 from conclave.language.rules import Fairness
 from tests.engines.liveness import oracle
@@ -130,6 +132,27 @@ def test_bounds_of_random_graphs(case: oracle.Case, rng: Random) -> None:
     agree(found.most, expected["any"][1], lambda state: True)
     if fairness is not None and found.most.lasso is not None:
         assert found.most.fair == fair_for_ever(case, goal, weight)
+
+
+@seeded(EXAMPLES)
+@given(graphs(), randoms())
+def test_the_order_of_an_acyclic_graph_serves_every_goal(case: oracle.Case, rng: Random) -> None:
+    ranks = rng.sample(range(len(case.edges)), len(case.edges))
+    forward = [[edge for edge in row if ranks[edge[1]] > ranks[state]] for state, row in enumerate(case.edges)]
+    case = replace(case, edges=forward)
+    graph = graph_of(case)
+    goal = [rng.random() < 0.3 for _ in forward]
+    weight = {(state, *edge): rng.randrange(3) for state, row in enumerate(forward) for edge in row}
+
+    acyclic = acyclic_sccs(graph.offsets, graph.targets)
+    assert acyclic is not None
+    weights = np.array([*weight.values()], np.uint8)
+    fairness = FairnessGroups.none(graph.label_count)
+    found = cost_bounds(graph, goal, edge_weights=weights, fairness=fairness, acyclic=acyclic)
+    expected = enumerate_bounds(case, goal, weight)
+    assert (found.fewest_to_goal.value, found.most_to_goal.value) == expected["goal"]
+    assert (found.fewest_to_end.value, found.most_to_end.value) == expected["end"]
+    assert found.most.value == expected["any"][1]
 
 
 def fair_for_ever(case: oracle.Case, goal: list[bool], weight: dict) -> bool:

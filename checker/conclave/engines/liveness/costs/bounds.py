@@ -10,6 +10,12 @@ import numpy as np
 from numpy.typing import ArrayLike
 
 from conclave.engines.liveness.costs.kernels_bounds import (
+    COLUMNS,
+    MAX_ANY,
+    MAX_TO_END,
+    MAX_TO_GOAL,
+    MIN_TO_END,
+    MIN_TO_GOAL,
     compute_scc_costs,
     find_heavy_edge,
     find_scc_exit,
@@ -20,7 +26,7 @@ from conclave.engines.liveness.graph.csr import BoolArray, Graph, Int64Array, UI
 from conclave.engines.liveness.graph.fairness import FairnessGroups
 from conclave.engines.liveness.graph.kernel_calls import call
 from conclave.engines.liveness.graph.lasso import Lasso, Path, Steps, path_along
-from conclave.engines.liveness.graph.scc import Trimmed, find_sccs, trim
+from conclave.engines.liveness.graph.scc import Sccs, Trimmed, find_sccs, trim
 from conclave.engines.liveness.graph.shortest_paths import PathTree, breadth_first
 from conclave.engines.liveness.graph.valuation import Valuation
 from conclave.engines.liveness.ltl.emptiness import Arena, find_fair_sccs
@@ -62,27 +68,29 @@ class CostBounds:
     most: Extremum
 
 
-def cost_bounds(graph: Graph, goal: ArrayLike, *, edge_weights: ArrayLike, fairness: FairnessGroups) -> CostBounds:
+def cost_bounds(
+    graph: Graph, goal: ArrayLike, *, edge_weights: ArrayLike, fairness: FairnessGroups, acyclic: Sccs | None = None
+) -> CostBounds:
     """Compute the minimum and maximum cost of reaching a goal state.
 
     goal: a bool for each state.
     edge_weights: a non-negative integer for each transition.
     fairness: decides ``most.fair``, which says whether a fair run avoids the goal at infinite cost.
+    acyclic: the result of ``acyclic_sccs``, which is right for every goal and saves the search for SCCs.
     """
     weights = _as_weights(graph, edge_weights)
     goals = np.ascontiguousarray(goal, np.bool_)
     assert goals.size == graph.states and fairness.group_of_label.size >= graph.label_count
-    return _CostAnalysis(graph, goals, weights, fairness).bounds()
+    return _CostAnalysis(graph, goals, weights, fairness, acyclic).bounds()
 
 
 def maximum_cost(graph: Graph, goal: BoolArray, edge_weights: ArrayLike) -> Extremum:
     """Return the ``most`` of ``cost_bounds`` alone, without regard to fairness."""
     weights = _as_weights(graph, edge_weights)
     analysis = _CostAnalysis(graph, goal, weights, FairnessGroups.none(graph.label_count))
-    max_to_goal, _, max_any, _, _ = analysis.scc_costs()
-    most = analysis.maximum(max_any, ends=False, anywhere=True)
-    if most.value == max_to_goal.max(initial=-1):  # a run that goes on to the goal says more
-        return analysis.maximum(max_to_goal, ends=False)
+    most = analysis.maximum(MAX_ANY)
+    if most.value == analysis.costs[:, MAX_TO_GOAL].max(initial=-1):  # a run that goes on to the goal says more
+        return analysis.maximum(MAX_TO_GOAL)
     return most
 
 
@@ -153,60 +161,54 @@ def _minimum_costs(
 class _CostAnalysis:
     """The SCCs of the graph before the goal, with the extreme costs of each."""
 
-    def __init__(self, graph: Graph, goal: BoolArray, weights: UInt32Array, fairness: FairnessGroups) -> None:
+    def __init__(
+        self, graph: Graph, goal: BoolArray, weights: UInt32Array, fairness: FairnessGroups, acyclic: Sccs | None = None
+    ) -> None:
         self.graph = graph
         self.goal = goal
         self.weights = weights
         self.fairness = fairness
         self.region = region_of(~goal)
         self.roots = graph.initial[~goal[graph.initial]]
-        self.sccs = find_sccs(graph.offsets, graph.targets, self.region, self.roots)
+        self.sccs = acyclic or find_sccs(graph.offsets, graph.targets, self.region, self.roots)
         self.component = self.sccs.component
         self.arrays = (graph.offsets, graph.targets, weights)
         self.heavy = np.empty(self.sccs.bounds.size - 1, np.bool_)
         """Whether each SCC contains an edge of positive weight."""
-
-    def scc_costs(self) -> Int64Array:
-        """Return five extreme costs of each SCC, and fill in ``heavy``."""
-        costs = np.empty((5, self.heavy.size), np.int64)
-        call(compute_scc_costs, *self.arrays, self.goal, *self.sccs, self.heavy.size, *costs, self.heavy)
-        return costs
+        self.costs = np.empty((self.heavy.size, COLUMNS), np.int64)
+        call(compute_scc_costs, *self.arrays, self.goal, *self.sccs, self.heavy.size, self.costs, self.heavy)
 
     def bounds(self) -> CostBounds:
-        max_to_goal, max_to_end, max_any, min_to_goal, min_to_end = self.scc_costs()
-
         # The kernel treats moves inside an SCC as free, so its minima may be too low if one is heavy.
         if self.heavy.any():
             fewest_to_goal, fewest_to_end = _minimum_costs(self.graph, self.goal, self.weights)
         else:
-            fewest_to_goal = self.optimum(min_to_goal, maximize=False, ends=False)
-            fewest_to_end = self.optimum(min_to_end, maximize=False, ends=True)
+            fewest_to_goal = self.optimum(MIN_TO_GOAL)
+            fewest_to_end = self.optimum(MIN_TO_END)
 
-        most_to_goal = self.maximum(max_to_goal, ends=False)
-        most_to_end = self.maximum(max_to_end, ends=True)
-        most = self.maximum(max_any, ends=False, anywhere=True)
+        most_to_goal, most_to_end, most = map(self.maximum, (MAX_TO_GOAL, MAX_TO_END, MAX_ANY))
         return CostBounds(most_to_goal, fewest_to_goal, most_to_end, fewest_to_end, most)
 
-    def maximum(self, best: Int64Array, *, ends: bool, anywhere: bool = False) -> Extremum:
+    def maximum(self, column: int) -> Extremum:
         """Return the maximum cost, or a cycle that makes it unbounded."""
-        heavy = self.heavy & (best >= 0)
+        heavy = self.heavy.copy()
+        heavy[heavy] = self.costs[heavy, column] >= 0
         if not heavy.any():
-            return self.optimum(best, maximize=True, ends=ends, anywhere=anywhere)
-        if anywhere and (lasso := self.fair_lasso()):
+            return self.optimum(column)
+        if column == MAX_ANY and (lasso := self.fair_lasso()):
             return Extremum(lasso=lasso, fair=True)
 
         lasso = self.positive_cycle(heavy)
         run = observe(self.graph, lasso, TRUE, Valuation({}, {}), self.fairness)
         return Extremum(lasso=lasso, fair=not starved_groups(run, self.fairness.kinds))
 
-    def optimum(self, best: Int64Array, *, maximize: bool, ends: bool, anywhere: bool = False) -> Extremum:
-        """Return the best cost over all initial states, with a run that attains it.
-
-        The run ends in a goal, in a terminal state if ``ends``, or ``anywhere``.
-        """
+    def optimum(self, column: int) -> Extremum:
+        """Return the best cost of this column over all initial states, with a run that attains it."""
+        maximize = column not in (MIN_TO_GOAL, MIN_TO_END)
+        ends = column in (MAX_TO_END, MIN_TO_END)
         initial = self.graph.initial
         at_goal = initial[self.goal[initial]]
-        values = best[self.component[self.roots]]
+        values = self.costs[self.component[self.roots], column]
         is_defined = values >= 0
 
         value = None
@@ -225,9 +227,9 @@ class _CostAnalysis:
 
         if value is None:
             return Extremum()
-        return Extremum(value, self.witness(best, start, value, to_goal=not ends, anywhere=anywhere))
+        return Extremum(value, self.witness(column, start, value, to_goal=not ends))
 
-    def witness(self, best: Int64Array, start: int, value: int, *, to_goal: bool, anywhere: bool) -> Path:
+    def witness(self, column: int, start: int, value: int, *, to_goal: bool) -> Path:
         """Build a run of cost ``value`` from ``start``, leaving each SCC by an optimal edge."""
         graph = self.graph
         _, order, bounds = self.sccs
@@ -235,10 +237,10 @@ class _CostAnalysis:
         steps = list[tuple[int, int]]()
         state = start
 
-        while not self.goal[state] and not (anywhere and value == 0):
+        while not self.goal[state] and not (column == MAX_ANY and value == 0):
             members = order[bounds[self.component[state]] : bounds[self.component[state] + 1]]
             scc = (self.component, members, members.size)
-            source = call(find_scc_exit, *self.arrays, self.goal, *scc, best, value, to_goal, edge)
+            source = call(find_scc_exit, *self.arrays, self.goal, *scc, self.costs, column, value, to_goal, edge)
             steps += self.steps_inside(state, source)
             if edge[0] < 0:
                 break

@@ -11,6 +11,14 @@ from __future__ import annotations
 from conclave.semantics.native.kernels.kernel_language import Bytes, Halves, Ints, Longs, export, inline, kernel
 from conclave.semantics.native.kernels.kernel_machine import prefetch
 
+# The columns of ``costs``. The costs of an SCC lie side by side, so that an edge needs one access to memory, not five.
+MAX_TO_GOAL = 0
+MAX_TO_END = 1
+MAX_ANY = 2
+MIN_TO_GOAL = 3
+MIN_TO_END = 4
+COLUMNS = 5
+
 
 @inline
 def min_cost(total: int, candidate: int) -> int:
@@ -28,19 +36,29 @@ def compute_scc_costs(
     order: Ints,
     bounds: Ints,
     components: int,
-    max_to_goal: Longs,
-    max_to_end: Longs,
-    max_any: Longs,
-    min_to_goal: Longs,
-    min_to_end: Longs,
+    costs: Longs,
     heavy: Bytes,
 ) -> int:
     """Compute the extreme costs from each SCC, which are exact if none is heavy.
 
     order, bounds: the states of each SCC, in reverse topological order.
+    costs: output; a row for each SCC.
     heavy: output; whether an SCC contains an edge of positive weight.
     """
     for scc in range(components):
+        if scc + 32 < components:  # in stages, since each address depends on what the stage ahead has fetched
+            prefetch(int(offsets) + 8 * order[bounds[scc + 32]])
+            edges = 4 * offsets[order[bounds[scc + 16]]]
+            prefetch(int(targets) + edges)
+            prefetch(int(weights) + edges)
+            later = order[bounds[scc + 8]]
+            for ahead in range(offsets[later], offsets[later + 1]):
+                prefetch(int(goal) + targets[ahead])
+                prefetch(int(component) + 4 * targets[ahead])
+            soon = order[bounds[scc + 4]]
+            for ahead in range(offsets[soon], offsets[soon + 1]):
+                prefetch(int(costs) + 8 * COLUMNS * component[targets[ahead]])
+
         goal_max = -1
         end_max = -1
         any_max = 0
@@ -70,19 +88,21 @@ def compute_scc_costs(
                     is_heavy = is_heavy or weight > 0
                     continue
                 # The SCCs come in reverse topological order, so the costs of ``next_scc`` are final.
-                any_max = max(any_max, weight + max_any[next_scc])
-                if max_to_goal[next_scc] >= 0:
-                    goal_max = max(goal_max, weight + max_to_goal[next_scc])
-                    goal_min = min_cost(goal_min, weight + min_to_goal[next_scc])
-                if max_to_end[next_scc] >= 0:
-                    end_max = max(end_max, weight + max_to_end[next_scc])
-                    end_min = min_cost(end_min, weight + min_to_end[next_scc])
+                row = COLUMNS * next_scc
+                any_max = max(any_max, weight + costs[row + MAX_ANY])
+                if costs[row + MAX_TO_GOAL] >= 0:
+                    goal_max = max(goal_max, weight + costs[row + MAX_TO_GOAL])
+                    goal_min = min_cost(goal_min, weight + costs[row + MIN_TO_GOAL])
+                if costs[row + MAX_TO_END] >= 0:
+                    end_max = max(end_max, weight + costs[row + MAX_TO_END])
+                    end_min = min_cost(end_min, weight + costs[row + MIN_TO_END])
 
-        max_to_goal[scc] = goal_max
-        max_to_end[scc] = end_max
-        max_any[scc] = any_max
-        min_to_goal[scc] = goal_min
-        min_to_end[scc] = end_min
+        row = COLUMNS * scc
+        costs[row + MAX_TO_GOAL] = goal_max
+        costs[row + MAX_TO_END] = end_max
+        costs[row + MAX_ANY] = any_max
+        costs[row + MIN_TO_GOAL] = goal_min
+        costs[row + MIN_TO_END] = end_min
         heavy[scc] = int(is_heavy)
     return components
 
@@ -122,14 +142,15 @@ def find_scc_exit(
     component: Ints,
     members: Ints,
     size: int,
-    best: Longs,
+    costs: Longs,
+    column: int,
     value: int,
     to_goal: int,
     edge_out: Longs,
 ) -> int:
     """Return a state among ``members`` from which a run can leave their SCC at a total cost of ``value``.
 
-    best: the cost that is attainable from each SCC.
+    column: that of ``costs`` which has the cost that is attainable from each SCC.
     to_goal: whether the run may end in a goal.
     edge_out: receives the leaving edge, or -1 if the run ends in the returned state.
     """
@@ -147,7 +168,7 @@ def find_scc_exit(
             if goal[target] != 0:
                 is_exit = to_goal != 0 and rest == 0
             elif component[target] != component[state]:
-                is_exit = rest >= 0 and best[component[target]] == rest
+                is_exit = rest >= 0 and costs[COLUMNS * component[target] + column] == rest
             if is_exit:
                 edge_out[0] = edge
                 return state

@@ -63,6 +63,23 @@ def trim(
     return Trimmed((in_degree != TRIMMED) & (region >= 0), order[:count])
 
 
+def acyclic_sccs(offsets: Int64Array, targets: UInt32Array) -> Sccs | None:
+    """Return each vertex as an SCC of its own, or None if the graph has a cycle.
+
+    The order stays close to that of the numbers. A pass along it reads memory almost sequentially, whereas the
+    depth-first order of ``find_sccs`` misses the cache at nearly every edge of a large graph.
+    """
+    vertices = offsets.size - 1
+    trimmed = trim(offsets, targets, np.zeros(vertices, np.int32))
+    if trimmed.core.any():
+        return None
+    order = trimmed.order[::-1].copy()
+    bounds = np.arange(vertices + 1, dtype=np.int32)
+    component = np.empty(vertices, np.int32)
+    component[order] = bounds[:-1]
+    return Sccs(component, order, bounds)
+
+
 def has_cycle(offsets: Int64Array, targets: UInt32Array, region: Int32Array) -> bool:
     """Return whether the vertices with the entry 0 in ``region`` contain a cycle. The other entries must be -1."""
     return bool(trim(offsets, targets, region).core.any())
