@@ -33,7 +33,7 @@ def need_room(m: ChangRoberts, i: int) -> None:
         within(m.net.count(i, (i + 1) % m.n) < m.n + max(m.restarts, 0) + max(m.duplicates, 0))
 
 
-class ChangRoberts(Initiators, PlainChangRoberts, survives=""):
+class ChangRoberts(Initiators, PlainChangRoberts):
     """Each node forwards larger identities only; the largest returns to its node, which then leads.
 
     Leaves out: timeouts and failure detection, which ``chang-roberts-tolerant`` has. No message is sent again, and a

@@ -31,7 +31,7 @@ from conclave.models.plain.randomized import Status as Status
 from conclave.specs.proofs import ProofIn
 
 
-class Randomized(PlainRandomized, survives=""):
+class Randomized(PlainRandomized):
     """All nodes choose random numbers and send them; the highest leads, and after a tie all choose again."""
 
     net = Network(

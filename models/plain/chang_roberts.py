@@ -18,7 +18,7 @@ class Status(Enum):
     LEADER = 2
 
 
-class PlainChangRoberts(Election):
+class PlainChangRoberts(Election, survives=""):
     """Only the largest identity returns to its node, which leads. This is ``chang-roberts`` without its options.
 
     Leaves out: the announcement of the leader, timeouts and failure detection. No message is sent again, and a node

@@ -21,7 +21,7 @@ class Status(Enum):
     LEADER = 3
 
 
-class PlainRandomized(Election):
+class PlainRandomized(Election, survives=""):
     """The highest random number leads; after a tie all choose again. This is ``randomized`` without its proofs.
 
     Leaves out: timeouts and failure detection. A node waits for the number of every other node, even of one that is

@@ -18,7 +18,7 @@ class Kind(Enum):
     COORDINATOR = 1
 
 
-class PlainRing(Election):
+class PlainRing(Election, survives=""):
     """ELECTION collects the live nodes; COORDINATOR announces the highest. This is ``ring`` without its options.
 
     Leaves out: timeouts, and the acknowledgements by which a node would find a live successor. A failure detector tells

@@ -12,7 +12,6 @@ SHORT_FORMS = Path(__file__).parent.parent / "models" / "plain"
 
 _BEGINNINGS = {
     "rule, when\n": "rule, when\nfrom conclave.models.beginnings import Beginning, Beginnings\n",
-    "(Election):\n": "(Beginnings, Election):  # Beginnings adds beginning=, initiators= and identities=\n",
     "        leader = self.leader[i]\n        when(": (
         "        when(self.initiators == () or self.rank(i) in self.initiators)\n"
         "        leader = self.leader[i]\n        when("
@@ -24,6 +23,7 @@ _BEGINNINGS = {
         "    def forget("
     ),
 }
+_ADDS = "  # Beginnings adds beginning=, initiators= and identities=\n"
 _LEADER = "    leader = Map(Election.Node, Optional(Election.Node))\n"
 _LEADER_AT_FIRST = """\
     leader = Map(
@@ -34,9 +34,15 @@ _LEADER_AT_FIRST = """\
 """
 
 _EXERCISES = {
-    "bully": {**_BEGINNINGS, _LEADER: _LEADER_AT_FIRST, "return j > i\n": "return self.rank(j) > self.rank(i)\n"},
+    "bully": {
+        **_BEGINNINGS,
+        "(Election):\n": f"(Beginnings, Election):{_ADDS}",
+        _LEADER: _LEADER_AT_FIRST,
+        "return j > i\n": "return self.rank(j) > self.rank(i)\n",
+    },
     "ring": {
         **_BEGINNINGS,
+        '(Election, survives=""):\n': f'(Beginnings, Election, survives=""):{_ADDS}',
         _LEADER: _LEADER_AT_FIRST,
         "        return max(j for j in self.Node if j == i or j in message.passed)\n": (
             "        largest = max(self.rank(j) for j in self.Node if j == i or j in message.passed)\n"
@@ -47,7 +53,9 @@ _EXERCISES = {
     "chang-roberts": {
         "Permutations, Range, ": "",
         "rule, when\n": "rule, when\nfrom conclave.models.identities import Initiators\n",
-        "(Election):\n": "(Initiators, Election):  # Initiators adds identities= and initiators=\n",
+        '(Election, survives=""):\n': (
+            '(Initiators, Election, survives=""):  # Initiators adds identities= and initiators=\n'
+        ),
         "    Identity = Range(1, Election.n + 1)\n\n": "",
         "    identity = Map(Election.Node, Identity, initial=Permutations)  # in every order around the ring\n": (
             "    # Initiators declares identity[i], in every order around the ring unless identities= gives one.\n"
