@@ -6,6 +6,7 @@ Start with ``main.py``, which dispatches to one module per subcommand. Each has 
 
 * ``show.py`` and the modules named after it format results for the terminal, and ``as_json.py`` for ``--json``.
   ``show_head.py`` passes the same words on to the head of a report.
+* ``run_grid.py`` checks ranges and several models, and ``grid_remarks.py`` has the lines below their table.
 * ``verdict_meanings.py`` has the words of a verdict's line, and ``next_step.py`` the command that ends a result.
 * ``reports/`` has all other views of a result: diagrams, pages, and files for other tools.
 * ``tla/`` writes a model as TLA+, for ``export.py``.

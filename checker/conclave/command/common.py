@@ -5,8 +5,12 @@ import sys
 from argparse import ArgumentParser
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager, suppress
+from typing import TYPE_CHECKING
 
 from conclave.semantics.results.passing import Status, passes
+
+if TYPE_CHECKING:
+    from conclave.regression.suites.grid import Grid
 
 type Subcommands = argparse._SubParsersAction[ArgumentParser]
 """What ``add_subparsers`` returns. ``argparse`` has no public name for it."""
@@ -49,6 +53,28 @@ def add_configuration(command: ArgumentParser, example: str = "n=4") -> None:
     command.add_argument(
         "parameters", nargs="*", default=[], metavar="name=value", help=f"parameters of the model, such as {example}"
     )
+
+
+def add_table(command: ArgumentParser) -> None:
+    """Add the arguments that ``parse_table`` reads."""
+    add_model(command)
+    command.add_argument(
+        "parameters",
+        nargs="*",
+        default=[],
+        metavar="name=value",
+        help="parameters such as n=4, ranges such as n=3..5, and further models",
+    )
+
+
+def parse_table(args: argparse.Namespace) -> list[Grid]:
+    """Return a grid for each model if the command line has ranges or several models, and otherwise none."""
+    if all("=" in word and not any(sign in word for sign in ("..", ",", ".py")) for word in args.parameters):
+        return []  # a single check should not pay for the import
+    from conclave.regression.suites.several_models import parse_grids
+
+    grids = parse_grids([args.model, *args.parameters])
+    return grids if len(grids) > 1 or grids[0].ranges else []
 
 
 def add_cluster(command: ArgumentParser) -> None:

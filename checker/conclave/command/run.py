@@ -1,4 +1,4 @@
-"""``conclave run MODEL [name=value ...]``: check one configuration of one model.
+"""``conclave run MODEL [name=value ...]``: check one configuration. ``run_grid.py`` has ranges and several models.
 
 Start with ``run``. It finds and binds the model, makes a ``Request`` of the command line, and hands that to
 ``checking/run_engine.py``. Then it adds hints, simplifies the counterexamples, writes the reports, and has ``show.py``
@@ -29,7 +29,15 @@ from conclave.base.stopwatch import activity, recording_activities
 from conclave.checking.engine import engines, has_bdd_library, with_total_time
 from conclave.checking.run_engine import run_engine
 from conclave.command.choose_variables import add_variable_options, check_attributes, parse_choice, with_choice
-from conclave.command.common import Subcommands, add_configuration, add_verbose, add_why, exit_status, parse_seconds
+from conclave.command.common import (
+    Subcommands,
+    add_table,
+    add_verbose,
+    add_why,
+    exit_status,
+    parse_seconds,
+    parse_table,
+)
 from conclave.command.since_last import PreviousCheck, add_watch, summarize
 from conclave.command.write_reports import (
     add_outputs,
@@ -65,7 +73,6 @@ from conclave.semantics.traces.trace_text import join_with_or
 if TYPE_CHECKING:
     from conclave.command.ask_why import Replies
     from conclave.command.progress import ProgressDisplay
-    from conclave.regression.suites.grid import Grid
 
 NAME = "run"
 
@@ -82,14 +89,14 @@ def add_to(commands: Subcommands) -> None:
         NAME,
         help="check one configuration of a model",
         description="Check one configuration of a model, an actor or a program. With ranges, such as n=2..5 or "
-        "period=100..400:50, check each combination.",
-        usage="%(prog)s model [name=value ...] [options]",
+        "period=100..400:50, check each combination. With several models, compare them in one table.",
+        usage="%(prog)s model ... [name=value ...] [options]",
         epilog="Example: conclave run bully n=3 crashes=1 restarts=1\n\n"
         "--help-all also lists the engines, their options, and the rarer options.",
         everyday=_EVERYDAY_OPTIONS,
     )
 
-    add_configuration(command)
+    add_table(command)
     command.add_argument(
         "--property", action="append", default=[], metavar="NAME", help="check this property only (may be repeated)"
     )
@@ -225,18 +232,18 @@ def _check_and_print(
 
     try:
         with time_limit(deadline), activity("loading"):
-            model = find_model(args.model)
-            grid = _parse_grid(args, model)
-            if grid is None:
+            grids = parse_table(args)
+            if not grids:
+                model = find_model(args.model)
                 bound = instantiate(model, parse_parameters(model, args.parameters))
     except GaveUp as problem:
         raise UsageError(f"{problem}, while {args.model} was being loaded; give more with --seconds") from None
 
     options = {option.name: getattr(args, option.name) for option in _engine_options() if hasattr(args, option.name)}
-    if grid is not None:
+    if grids:
         from conclave.command.run_grid import run_grid
 
-        return run_grid(args, model, grid, options)
+        return run_grid(args, grids, options)
     if options.get("certificate"):
         _choose_for_certificate(args, bound)
     limits.deadline = deadline
@@ -346,16 +353,6 @@ def _choose_for_certificate(args: argparse.Namespace, model: Model) -> None:
         selection = select_properties(model, args.property)
     needs_ranking = selection.temporal and has_bdd_library() and not timing_of(model).has_durations
     args.engine = args.engine or (BDD if needs_ranking else "induction")
-
-
-def _parse_grid(args: argparse.Namespace, model: type[Model]) -> Grid | None:
-    """Return the configurations to check if a parameter is a range, such as ``n=2..5``, and otherwise None."""
-    if not any(".." in assignment or "," in assignment for assignment in args.parameters):
-        return None
-    from conclave.regression.suites.grid import Grid, parse_ranges
-
-    ranges = parse_ranges(model, args.parameters)
-    return Grid(args.model, args.parameters, ranges) if ranges else None
 
 
 def _with_extras(args: argparse.Namespace, request: Request, display: ProgressDisplay, result: Run) -> Run:

@@ -3,7 +3,11 @@
 from conclave.base.numerals import in_units
 from conclave.command.reports.text import format_count, probability_rows, trace_text
 from conclave.command.terminal import terminal_width
+from conclave.deciding.timing.assumptions import notes_on_first_budget
+from conclave.semantics.results.covering import shared_cutoffs
+from conclave.semantics.results.election_properties import unclaimed_properties
 from conclave.semantics.results.probabilistic_results import DEFAULT_GOAL, Chances, Distribution, format_percent
+from conclave.semantics.results.verdict import Run
 
 BAR_WIDTH = 20
 """Length in characters of the bar for probability 1."""
@@ -33,6 +37,16 @@ def show_chances(chances: Chances) -> None:
     elif chances.trap is not None:
         print("\na run to a state from which the goal may never be reached:")
         print(trace_text(chances.trap, terminal_width()))
+
+
+def notes_on_chances(result: Run, until: str) -> list[str]:
+    """Return the limits of the figures, and a hint if their goal is not the model's."""
+    notes = [f"the runs are followed only {cutoff.text}" for cutoff in shared_cutoffs(result.verdicts)]
+    notes += notes_on_first_budget(result)
+    may_fail = result.chances is not None and not result.chances.is_certain
+    if may_fail and not until and "agreement" in unclaimed_properties(type(result.model)):
+        notes.append("the model does not claim agreement; --until elected asks only for a live leader")
+    return notes
 
 
 def _show_distribution(distribution: Distribution, noun: str) -> None:

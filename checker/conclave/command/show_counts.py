@@ -1,11 +1,12 @@
 """Prints the result of ``--count-messages``: a few lines for one configuration, and a table for several."""
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Sequence
 
 from conclave.command.reports.text import describe_maximum, format_value
 from conclave.command.terminal import wrap_text
 from conclave.language.election import Election, identities_of
 from conclave.semantics.results.costs import Bound, TextbookCount
+from conclave.semantics.results.probabilistic_results import Value
 from conclave.semantics.results.verdict import Run
 
 _MEANINGS = {
@@ -27,18 +28,19 @@ def counts_text(result: Run) -> str:
     return "\n".join([*lines, *_numbering(result)])
 
 
-def count_table(results: Mapping[str, Run | None]) -> Iterator[str]:
-    """Yield a row for each labeled result, and then the meaning of each column."""
-    counts = {label: {} if result is None else _counts(result) for label, result in results.items()}
-    names = [name for name in _MEANINGS if name == "any order" or any(name in row for row in counts.values())]
-    rows = [["", *names]]
-    for label, result in results.items():
-        row = {} if result is None else _counts(result, is_complete=True)
-        rows.append([label, *(row.get(name, "-" if "any order" in row else "?") for name in names)])
-    widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
-    yield from ("  " + "   ".join(map(str.ljust, row, widths)).rstrip() for row in rows)
-    yield from ("", _HEADING, *(wrap_text(_MEANINGS[name], f"  {name}: ", 4) for name in names))
-    if any("-" in row for row in rows):
+def count_columns(results: Sequence[Run | None]) -> list[list[str]]:
+    """Return the headings, and a row for each result."""
+    brief = [_counts(result) for result in results if result is not None]
+    names = [name for name in _MEANINGS if name == "any order" or any(name in row for row in brief)]
+    complete = ({} if result is None else _counts(result, is_complete=True) for result in results)
+    return [names, *([row.get(name, "-" if "any order" in row else "?") for name in names] for row in complete)]
+
+
+def count_legend(columns: Sequence[Sequence[str]]) -> Iterator[str]:
+    """Yield the meaning of each of the ``count_columns``."""
+    yield _HEADING
+    yield from (f"  {name}: {_MEANINGS[name]}" for name in columns[0])
+    if any("-" in row for row in columns):
         yield "-: there is no such run, or the count is not known"
 
 
@@ -54,9 +56,13 @@ def _counts(result: Run, is_complete: bool = False) -> dict[str, str]:
         if agreed.fewest_in_vain.value is not None:
             counts["never agreed"] = _span(agreed.fewest_in_vain, agreed.most_in_vain)
     if mean := result.mean_messages:
-        ends = [format_value(mean.least), "unbounded" if mean.most is None else format_value(mean.most)]
-        counts["mean"] = " to ".join(dict.fromkeys(ends))
+        counts["mean"] = value_span(mean.least, mean.most)
     return counts
+
+
+def value_span(least: Value, most: Value | None) -> str:
+    """Format a value under the best-case and the worst-case scheduler, once if they agree."""
+    return " to ".join(dict.fromkeys([format_value(least), "unbounded" if most is None else format_value(most)]))
 
 
 def _span(fewest: Bound, most: Bound) -> str:

@@ -4,6 +4,7 @@ import os
 import re
 import shutil
 import sys
+from collections.abc import Iterator, Sequence
 
 from conclave.semantics.results.verdict import Outcome
 
@@ -48,6 +49,14 @@ def wrap_text(text: str, start: str = "", hang: int = 2) -> str:
 def _columns(line: str) -> int:
     """The codes of colors take no room."""
     return len(without_colors(line))
+
+
+def aligned(rows: Sequence[Sequence[str]], gap: int = 3) -> Iterator[str]:
+    """Yield the indented lines of a table. A column that is empty throughout takes no room."""
+    widths = [max(map(_columns, column)) for column in zip(*rows, strict=True)]
+    for row in rows:
+        texts = (text + " " * (width - _columns(text)) for text, width in zip(row, widths, strict=True) if width)
+        yield "  " + (" " * gap).join(texts).rstrip()
 
 
 def without_colors(text: str) -> str:

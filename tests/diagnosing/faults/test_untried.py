@@ -189,6 +189,21 @@ def test_a_grid_names_the_cells_without_faults(conclave):
     assert re.search(r"no fault was tried;.* \(crashes=0\)", output) and "to check that" not in output
 
 
+def test_a_grid_whose_cells_with_faults_fail_has_tried_them(conclave):
+    _, output = conclave("run ring n=3 crashes=0..1 --property termination")
+    assert "crashes=1  ✗" in output
+    assert re.search(r"no fault was tried;.* \(crashes=0\)", output) and "to check that" not in output
+
+
+@pytest.mark.parametrize("algorithm", ["ring", "chang-roberts", "randomized"])
+def test_a_copy_is_not_asked_to_survive_what_its_algorithm_does_not(conclave, algorithm):
+    name = f"my_{algorithm.replace('-', '_')}"
+    conclave(f"new {name} --from {algorithm}")
+    assert (
+        untried_faults(find_model(f"{name}.py")(n=3)).text == "no fault was tried; the model is meant to survive none"
+    )
+
+
 def test_the_json_and_the_page_of_a_run_say_it(conclave):
     _, output = conclave("run bully n=2 --property uniqueness --json --report page.html")
     assert json.JSONDecoder().raw_decode(output)[0]["untried_faults"]["parameters"] == {"crashes": "1"}

@@ -13,7 +13,8 @@ Start with ``suite.py`` (the format) and ``check_suites.py``, which takes each c
 With ``--record``, ``record.py`` writes the results back, through ``toml_editing.py``. ``weakenings.py`` finds what
 they no longer guarantee, for which ``reasons.py`` spells the keys of ``because``.
 ``comparison_files.py`` compares the costs of two configurations. ``grid.py`` makes configurations of the ranges on a
-command line. ``discovery.py`` finds the suites in a folder, and ``unrun_code.py`` what no configuration runs.
+command line, and ``several_models.py`` a grid of each model that it names. ``discovery.py`` finds the suites in a
+folder, and ``unrun_code.py`` what no configuration runs.
 
 If a change alters what a suite records, tell the earlier files by ``Configuration.may_predate``.
 """

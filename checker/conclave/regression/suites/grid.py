@@ -13,6 +13,7 @@ from itertools import product
 from math import prod
 from pathlib import Path
 
+from conclave.base.deadline import Cause
 from conclave.base.errors import UsageError
 from conclave.base.exact import exact
 from conclave.base.text import Text
@@ -31,6 +32,9 @@ from conclave.semantics.results.verdict import BOUNDED_SIGN, VACUOUS_SIGN, Outco
 
 MAX_CELLS = 1000
 """Even the smallest checks take a few minutes for so many, and no screen shows more."""
+
+NOT_CHECKED = "-"
+"""What a table shows for a property that a model does not have or claim."""
 
 _NUMBER = r"\d(?:_?\d){0,9}(?:\.\d{1,10})?"
 _RANGE = re.compile(rf"(-?{_NUMBER})\.\.(-?{_NUMBER})(?::({_NUMBER}))?")
@@ -116,10 +120,18 @@ def _unit_of(rates: str) -> str:
 class Cell:
     """``result`` is None until the cell is checked."""
 
+    model: str
     assignments: list[str]
     label: str
     """The assignments that come from ranges."""
+    heading: str = ""
+    """That of its grid."""
     result: SuiteResult | None = None
+
+    @property
+    def name(self) -> str:
+        """What tells the cell from all others, also from those of other models."""
+        return f"{self.heading} {self.label}".strip()
 
     @property
     def run(self) -> Run | None:
@@ -128,6 +140,10 @@ class Cell:
     @property
     def is_counted(self) -> bool:
         return self.run is not None and bool(self.run.costs)
+
+    @property
+    def is_out_of_time(self) -> bool:
+        return self.run is not None and any(verdict.cause is Cause.TIME for verdict in self.run.verdicts)
 
     @property
     def failures(self) -> list[Verdict]:
@@ -157,6 +173,12 @@ class Cell:
         if self.outcome is Outcome.HOLDS and not self.holds:
             return VACUOUS_SIGN
         return BOUNDED_SIGN if self.bounded_by else self.outcome.sign
+
+    def mark(self, name: str) -> tuple[str, Outcome] | None:
+        """Return the sign and the outcome of a property; None if the model does not have or claim it."""
+        if self.run is None or name in self.run.unchecked:
+            return Outcome.UNKNOWN.sign, Outcome.UNKNOWN
+        return next(((one.sign, one.outcome) for one in self.run.verdicts if one.property == name), None)
 
     @property
     def obstacle(self) -> str:
@@ -190,6 +212,10 @@ class Grid:
     model: str
     assignments: Sequence[str]
     ranges: Mapping[str, Sequence[float | str]]
+    heading: str = ""
+    """Beside other grids: the model, and the assignments in which they differ."""
+    left_out: Sequence[str] = ()
+    """The parameters that were given for all models, and that this one does not have."""
     cells: dict[Point, Cell] = field(init=False)
 
     def __post_init__(self) -> None:
@@ -197,11 +223,7 @@ class Grid:
         for point in product(*self.ranges.values()):
             chosen = {name: f"{name}={value}" for name, value in zip(self.ranges, point, strict=True)}
             assignments = [chosen.get(given.partition("=")[0], given) for given in self.assignments]
-            self.cells[point] = Cell(assignments, " ".join(chosen.values()))
-
-    @property
-    def title(self) -> str:
-        return " ".join([self.model, *self.assignments])
+            self.cells[point] = Cell(self.model, assignments, " ".join(chosen.values()), self.heading)
 
     def configurations(self, model: type[Model]) -> Iterator[Configuration]:
         """Yield one for each cell. Raise ``UsageError`` for a value that a parameter never takes."""
@@ -236,3 +258,7 @@ class Grid:
 
         failing = [point for point, cell in self.cells.items() if cell.failures]
         return self.cells[max(failing, key=holding_neighbors)] if failing else None
+
+
+def cells_of(grids: Sequence[Grid]) -> list[Cell]:
+    return [cell for grid in grids for cell in grid.cells.values()]
