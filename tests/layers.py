@@ -13,7 +13,8 @@ LAYERS = {
     "language": "",
     "semantics": "frontend interpreter traces results requests transitions compiler native",
     "engines": (
-        "smt search audit tables liveness bdd confluence zones timed_smt settings every_n probability counterexamples"
+        "smt search audit tables liveness bdd confluence zones timed_smt settings every_n probability counterexamples "
+        "tla"
     ),
     "loading": "",
     "deciding": "",
@@ -23,7 +24,7 @@ LAYERS = {
     "explaining": "",
     "systems": "actors programs executables logs conformance",
     "regression": "suites faults comparing",
-    "command": "reports manual tla",
+    "command": "reports manual",
 }
 """From the lowest up, each with those of its packages that have an order, too."""
 

@@ -57,7 +57,14 @@ TOOLS = {
 }
 """A proof also trusts the tools that have made it."""
 
-UNTRUSTED = ("refuting/", "diagnosing/", "explaining/", "engines/tables/", "engines/counterexamples/wording.py")
+UNTRUSTED = (
+    "refuting/",
+    "diagnosing/",
+    "explaining/",
+    "engines/tables/",
+    "engines/tla/",
+    "engines/counterexamples/wording.py",
+)
 
 
 def part_of(file: str) -> str | None:

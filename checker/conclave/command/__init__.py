@@ -9,7 +9,6 @@ Start with ``main.py``, which dispatches to one module per subcommand. Each has 
 * ``run_grid.py`` checks ranges and several models, and ``grid_remarks.py`` has the lines below their table.
 * ``verdict_meanings.py`` has the words of a verdict's line, and ``next_step.py`` the command that ends a result.
 * ``reports/`` has all other views of a result: diagrams, pages, and files for other tools.
-* ``tla/`` writes a model as TLA+, for ``export.py``.
 * ``manual/`` finds what ``conclave help`` shows.
 * ``watch.py`` repeats a command when a file is saved, and ``forked_command.py`` starts each repetition.
 * ``api.py`` is the Python interface, with the classes of its annotations in ``api_types.py``.

@@ -13,7 +13,7 @@ from conclave.base.outputs import FileKind, check_output, write_output
 from conclave.command.common import EXIT_OK, Subcommands, add_configuration, parse_seconds
 
 if TYPE_CHECKING:
-    from conclave.command.tla.module import Configuration, Export
+    from conclave.engines.tla.module import Configuration, Export
     from conclave.language.model import Model
     from conclave.semantics.results.verdict import Run
 
@@ -87,8 +87,8 @@ def _require_unedited(path: Path) -> None:
 def checked_export(model: Model, name: str, properties: Sequence[str], seconds: float | None) -> tuple[Run, Export]:
     """Search the very states that TLC will: single ticks, no reductions, and nothing beyond the bounds."""
     from conclave.checking.run_engine import run_engine
-    from conclave.command.tla.module import export
     from conclave.deciding.questions import first_question
+    from conclave.engines.tla.module import export
     from conclave.language.properties import NO_MODEL_ERROR
     from conclave.language.timeouts.timing import timing_of
     from conclave.language.timers import refuse_instants

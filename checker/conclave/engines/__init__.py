@@ -13,9 +13,10 @@ Start with ``search/``, which decides most checks.
   the certificates of all engines. ``bdd/`` finds invariants and ranking functions with decision diagrams (``bdd``).
 * ``every_n/`` proves a property for every number of nodes (``every-n``). It alone reads the core language, since its n
   has no value; the others read a ``TransitionSystem``.
+* ``tla/`` decides nothing itself: it writes a transition system as TLA+, for ``conclave export`` and TLC.
 * For all of them, ``audit/`` compares compiled steps with the interpreter before *holds*, and ``counterexamples/``
   confirms and chooses the run that is shown after *violated*.
 
 Imports point one way: smt, search, audit, tables, liveness, bdd, confluence, zones, timed_smt, settings, every_n,
-probability, counterexamples.
+probability, counterexamples, tla.
 """

@@ -5,8 +5,8 @@ from collections.abc import Iterator
 from itertools import islice
 from pathlib import Path
 
-from conclave.command.tla.expressions import Translator
-from conclave.command.tla.syntax import (
+from conclave.engines.tla.expressions import Translator
+from conclave.engines.tla.syntax import (
     FALSE,
     TRUE,
     Inexpressible,
@@ -23,7 +23,7 @@ from conclave.command.tla.syntax import (
     relation,
     with_sharing,
 )
-from conclave.command.tla.values import constant
+from conclave.engines.tla.values import constant
 from conclave.language.steps import Step
 from conclave.semantics.interpreter.horizon import HORIZONS
 from conclave.semantics.transitions.expr import Expr

@@ -9,8 +9,9 @@ import math
 from collections.abc import Hashable, Iterator, Sequence
 from typing import NamedTuple
 
-from conclave.command.tla.actions import Actions
-from conclave.command.tla.syntax import (
+from conclave.engines.liveness.graph.labels import choice_of, early_receipts, queues_with_unstable_head
+from conclave.engines.tla.actions import Actions
+from conclave.engines.tla.syntax import (
     TRUE,
     Inexpressible,
     Term,
@@ -27,8 +28,7 @@ from conclave.command.tla.syntax import (
     relation,
     with_sharing,
 )
-from conclave.command.tla.values import constant, packed
-from conclave.engines.liveness.graph.labels import choice_of, early_receipts, queues_with_unstable_head
+from conclave.engines.tla.values import constant, packed
 from conclave.language.data.counters import counters_in
 from conclave.language.data.types import FifoLeaf, ScalarLeaf, Type
 from conclave.language.rules import Fairness

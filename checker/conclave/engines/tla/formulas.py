@@ -2,9 +2,12 @@
 
 from typing import NamedTuple
 
-from conclave.command.tla.actions import Actions
-from conclave.command.tla.fairness import idles
-from conclave.command.tla.syntax import (
+from conclave.engines.liveness.graph.step_names import parse_step_names
+from conclave.engines.liveness.horizon.formulas import may_have_bad_prefix
+from conclave.engines.liveness.resolve import resolve_atoms
+from conclave.engines.tla.actions import Actions
+from conclave.engines.tla.fairness import idles
+from conclave.engines.tla.syntax import (
     TRUE,
     Inexpressible,
     Term,
@@ -16,9 +19,6 @@ from conclave.command.tla.syntax import (
     negation,
     prefixed,
 )
-from conclave.engines.liveness.graph.step_names import parse_step_names
-from conclave.engines.liveness.horizon.formulas import may_have_bad_prefix
-from conclave.engines.liveness.resolve import resolve_atoms
 from conclave.language.formulas import formula as logic
 from conclave.language.formulas.formula import Formula, is_ctl, is_propositional, steps_of
 from conclave.language.properties import NO_MODEL_ERROR, Property, Scope, TemporalProperty, is_checked_if_enabled

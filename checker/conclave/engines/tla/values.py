@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from enum import Enum
 from functools import cached_property
 
-from conclave.command.tla.syntax import (
+from conclave.engines.tla.syntax import (
     EMPTY,
     NONE,
     Names,

@@ -9,12 +9,12 @@ from typing import NamedTuple
 
 from conclave.base.stack import on_large_stack
 from conclave.base.version import VERSION
-from conclave.command.tla.actions import Actions
-from conclave.command.tla.expressions import Translator
-from conclave.command.tla.fairness import FairnessWriter
-from conclave.command.tla.formulas import Claim, PropertyWriter
-from conclave.command.tla.syntax import WIDTH, Inexpressible, Names, atom, comment, definition, identifier, listed
-from conclave.command.tla.values import OPERATORS
+from conclave.engines.tla.actions import Actions
+from conclave.engines.tla.expressions import Translator
+from conclave.engines.tla.fairness import FairnessWriter
+from conclave.engines.tla.formulas import Claim, PropertyWriter
+from conclave.engines.tla.syntax import WIDTH, Inexpressible, Names, atom, comment, definition, identifier, listed
+from conclave.engines.tla.values import OPERATORS
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.requests.property_selection import PropertySelection

@@ -8,7 +8,7 @@ arithmetic on such a value needs its number.
 from collections.abc import Iterator, Mapping, Sequence
 from functools import cache, reduce
 
-from conclave.command.tla.syntax import (
+from conclave.engines.tla.syntax import (
     EMPTY,
     TRUE,
     Inexpressible,
@@ -31,7 +31,7 @@ from conclave.command.tla.syntax import (
     require_32_bits,
     selected,
 )
-from conclave.command.tla.values import (
+from conclave.engines.tla.values import (
     NUMBER,
     TRUTH,
     Code,

@@ -9,5 +9,5 @@ Start with ``module.py``, which puts the parts together and pairs each property 
 * ``fairness.py`` and ``formulas.py``: fairness and properties, without the steps that change nothing, which TLA+ lacks.
 
 What TLA+ or TLC cannot express raises ``Inexpressible``. That leaves out a property, or refuses the model.
-``tests/command/tla/`` runs TLC on the result, and compares its states and verdicts with ours.
+``tests/engines/tla/`` runs TLC on the result, and compares its states and verdicts with ours.
 """

@@ -33,8 +33,8 @@ from conclave import (
 )
 from conclave.language.parameter_text import instantiate, parse_parameters
 from conclave.loading.find_model import find_model, shipped_models
-from tests.command.tla.fair_models import fair_model
-from tests.command.tla.tlc import confirmed, needs_tlc
+from tests.engines.tla.fair_models import fair_model
+from tests.engines.tla.tlc import confirmed, needs_tlc
 from tests.random_cases import middle
 from tests.random_models import model_of
 

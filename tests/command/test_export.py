@@ -7,7 +7,7 @@ import subprocess
 import pytest
 
 from conclave.command.main import main
-from tests.command.tla.tlc import JAR, needs_tlc, run_tlc
+from tests.engines.tla.tlc import JAR, needs_tlc, run_tlc
 
 
 @pytest.fixture(autouse=True)
