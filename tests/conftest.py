@@ -27,6 +27,7 @@ pytest.register_assert_rewrite(
     "tests.engines.every_n.validation.planted_bugs",
     "tests.engines.liveness.against_oracle",
     "tests.engines.search.memory.levels",
+    "tests.engines.tla.tlc",
     "tests.engines.zones.against_exact_zones",
     "tests.engines.zones.against_ticks",
     "tests.page_reader",

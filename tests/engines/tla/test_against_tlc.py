@@ -1,15 +1,18 @@
 """TLC counts our states in an export, and reaches our verdicts."""
 
+import re
 from dataclasses import dataclass
 from enum import Enum
 from pathlib import Path
 from typing import Literal
+from zipfile import ZipFile
 
 import pytest
 
 from conclave import (
     ANY,
     Bag,
+    Election,
     Fifo,
     Map,
     Model,
@@ -29,14 +32,16 @@ from conclave import (
     rule,
     step,
     temporal,
+    timeout,
     when,
 )
+from conclave.command.export import checked_export
 from conclave.language.parameter_text import instantiate, parse_parameters
 from conclave.loading.find_model import find_model, shipped_models
 from tests.engines.tla.fair_models import fair_model
-from tests.engines.tla.tlc import confirmed, needs_tlc
+from tests.engines.tla.tlc import JAR, confirmed, needs_tlc
 from tests.random_cases import middle
-from tests.random_models import model_of
+from tests.random_models import RandomModel, model_of
 
 pytestmark = [needs_tlc, pytest.mark.soundness, pytest.mark.filterwarnings("ignore::conclave.errors.ConclaveWarning")]
 
@@ -46,7 +51,7 @@ WITH_INSTANTS = {"client-go", "read-lease", "row-lease"}
 WITH_MANY_TICKS = {"etcd", "patroni-timed"}
 CONFIGURATIONS = dict.fromkeys(shipped_models().keys() - WITH_INSTANTS - WITH_MANY_TICKS, "n=2 crashes=1")
 CONFIGURATIONS |= dict.fromkeys(WITH_THREE.split(), "n=3 crashes=1")
-CONFIGURATIONS |= {"hirschberg-sinclair": "n=3", "raft-timeouts": "n=2", "raft-timed": "n=2 crashes=1 slow_links=0"}
+CONFIGURATIONS |= {"hirschberg-sinclair": "n=3", "raft-timeouts": "n=2", "raft-timed": "n=3 crashes=1 slow_links=0"}
 
 
 @pytest.mark.parametrize("name", ["raft", *map(middle, sorted(CONFIGURATIONS.keys() - {"raft"}))])
@@ -159,6 +164,72 @@ class Len(Model):
 def test_each_kind_of_type_under_awkward_names(tmp_path):
     result, exported = confirmed(Len(), tmp_path)
     assert result.holds and [one.finds_violation for one in exported.configurations] == [False, True]
+
+
+@dataclass(frozen=True)
+class Ping:
+    ID: bool
+    the_ID: bool
+
+
+class Fields(Model):
+    """Both fields would have the same name, since one in capitals may be a keyword."""
+
+    last = Var(Ping)
+    either = Var(Ping | Tell)
+
+    @rule(a=bool)
+    def note(self, a):
+        self.either = self.last
+        self.last = Ping(a, isinstance(self.either, Ping) and self.either.ID and not self.either.the_ID)
+
+
+def test_fields_keep_distinct_names(tmp_path):
+    result, exported = confirmed(Fields(), tmp_path)
+    assert exported.configurations[0].states == result.figures.states > 2
+
+
+def standard_modules():
+    with ZipFile(JAR) as jar:
+        files = (file for file in jar.namelist() if re.fullmatch(r"tla2sany/StandardModules/\w+\.tla", file))
+        return {Path(file).stem: jar.read(file).decode() for file in files}
+
+
+def test_a_model_may_use_every_name_of_the_standard_modules(tmp_path):
+    modules = standard_modules()
+    names = {name for text in modules.values() for name in re.findall(r"^(\w+)(?:\(.*\))? *==", text, re.MULTILINE)}
+    lines = ["from conclave import *", "class M(Model):", "    x = Var(bool)", "    @rule", "    def flip(self):"]
+    lines.append("        self.x = not self.x")
+    for name in sorted(names | modules.keys()):
+        lines += ["    @invariant", f"    def {name}(self):", "        return self.x or not self.x"]
+    _, exported = confirmed(RandomModel("\n".join(lines) + "\n", ()).model(), tmp_path)
+    assert {"TLCGet", "Nat", "Cardinality", "Append"} <= {*exported.configurations[0].properties}
+
+
+def test_no_module_hides_a_standard_one():
+    modules = standard_modules()
+    exports = (checked_export(type(name, (Fields,), {})(), "model", [], None)[1] for name in modules)
+    assert "Bags" in modules and modules.keys().isdisjoint(one.name for one in exports)
+
+
+class Wait(Election):
+    """A tick may change nothing, so its fairness asks whether it does."""
+
+    time_unit = "ms"
+    leads = Map(Election.Node, bool)
+
+    @timeout(i=Election.Node, after=lambda m, i: 300 + 100 * i)
+    def take_over(self, i):
+        when(not any(self.leads.values()))
+        self.leads[i] = True
+
+    def is_leader(self, i):
+        return self.leads[i]
+
+
+def test_a_timed_model_gets_no_warning_and_states_its_tick(tmp_path):
+    _, exported = confirmed(Wait(n=2), tmp_path)
+    assert "ENABLED" in exported.text and "A tick is 100 ms." in exported.text.partition("EXTENDS")[0]
 
 
 @dataclass(frozen=True)

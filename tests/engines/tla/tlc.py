@@ -28,6 +28,7 @@ def run_tlc(module, configuration):
 
 def answer(output):
     """Return whether TLC has found a violation, and else its number of states."""
+    assert "specified as UNCHANGED" not in output
     if re.search(VIOLATION, output):
         return True, None
     assert "No error has been found" in output, output[-3000:]

@@ -5,6 +5,7 @@ from collections.abc import Iterator
 from itertools import islice
 from pathlib import Path
 
+from conclave.engines.tla.counters import NormalForm
 from conclave.engines.tla.expressions import Translator
 from conclave.engines.tla.syntax import (
     FALSE,
@@ -21,6 +22,7 @@ from conclave.engines.tla.syntax import (
     listed,
     negation,
     relation,
+    short_circuited,
     with_sharing,
 )
 from conclave.engines.tla.values import constant
@@ -42,6 +44,9 @@ class Actions:
         self.steps: list[tuple[Instance, Term]] = []
         self.failures: list[Term] = []
         self.definitions = [definition("Init", self._initial())]
+        self._normal_form = NormalForm(system, translator, names) if system.model.counting else None
+        if self._normal_form is not None:
+            self.definitions.append(self._normal_form.definition())
         for instance in system.instances:
             if system.rules[instance.rule] not in HORIZONS:
                 self.definitions += self._action(instance)
@@ -50,7 +55,7 @@ class Actions:
 
     def condition(self, expr: Expr) -> Term:
         """Return a condition on one state that TLC evaluates as a whole, wherever it stands."""
-        term = with_sharing(self.translator.truth(expr), self.names)
+        term = short_circuited(self.translator.truth(expr), self.names)
         return conjunction(*map(as_value, term.operands)) if term.bullet == "/\\" else as_value(term)
 
     def _initial(self) -> Term:
@@ -83,11 +88,16 @@ class Actions:
             )
             self.failures.append(TRUE if instance.error.is_const else atom(fails))
             guard = conjunction(guard, negation(atom(fails)))
-        effect = with_sharing(self.translator.assignments(instance.updates), self.names)
+        effect = with_sharing(self._effect(instance), self.names)
         place = f", {Path(rule.position.file).name}:{rule.position.line}" if rule.position else ""
         summary = rule.doc.partition("\n")[0]
         yield definition(name, conjunction(guard, effect), f"{Step(rule.name, instance.arguments)}{place}\n{summary}")
         self.steps.append((instance, atom(name)))
+
+    def _effect(self, instance: Instance) -> Term:
+        if self._normal_form is not None and instance.raw_updates is not None:
+            return self._normal_form.after(instance.raw_updates)
+        return self.translator.assignments(self.translator.next_values(instance.updates))
 
 
 def _among(name: Term, values: list[Term]) -> Term:

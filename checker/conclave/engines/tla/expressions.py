@@ -5,7 +5,7 @@ variable, and then writes comparisons and assignments with the values themselves
 arithmetic on such a value needs its number.
 """
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from functools import cache, reduce
 
 from conclave.engines.tla.syntax import (
@@ -59,12 +59,13 @@ _NUMBERS = Codec(Code.QUEUE, NUMBER.type)
 
 
 class Translator:
-    """variables: the name in TLA+ of each variable that is not constant."""
+    """variables: the name in TLA+ of each variable that is not constant, or has counters."""
 
     def __init__(self, system: TransitionSystem, names: Names) -> None:
         self._system = system
         self.conversions = Conversions(names)
         varying = {system.cells[cell].variable for cell in system.variable_cells} or system.places.keys()
+        varying = {*varying, *(variable.name for variable in system.model.counting)}
         self.variables = {name: names.new(name) for name in system.places if name in varying}
         if not self.variables:
             raise Inexpressible("the model has no variables")
@@ -236,19 +237,23 @@ class Translator:
 
     # Assignments.
 
-    def assignments(self, updates: Mapping[int, Expr]) -> Term:
-        """Return the next value of each variable."""
-        changed = {self._system.cells[cell].variable for cell in updates}
-        parts = []
+    def next_values(self, updates: Mapping[int, Expr]) -> dict[str, Term]:
+        """Return the next value of each variable that changes."""
+        values = {}
         for name, own in self.variables.items():
             typ, cells = self._system.places[name]
-            changes = [*self._changes(typ, atom(own), (), cells, updates)] if name in changed else []
+            changes = [*self._changes(typ, atom(own), (), cells, updates)]
             if changes and changes[0][0]:
                 entries = (fragment("!", *path, " = ", value) for path, value in changes)
-                parts.append(assignment(atom(f"{own}'"), listed(f"[{own} EXCEPT ", entries, "]")))
+                values[name] = listed(f"[{own} EXCEPT ", entries, "]")
             elif changes:
-                parts.append(assignment(atom(f"{own}'"), changes[0][1]))
-        kept = [atom(own) for name, own in self.variables.items() if name not in changed]
+                values[name] = changes[0][1]
+        return values
+
+    def assignments(self, values: Mapping[str, Term], but: Collection[str] = ()) -> Term:
+        """Assign these values, and leave the other variables unchanged, ``but`` for those that the caller assigns."""
+        parts = (assignment(atom(f"{self.variables[name]}'"), value) for name, value in values.items())
+        kept = [atom(own) for name, own in self.variables.items() if name not in values and name not in but]
         return conjunction(*parts, listed("UNCHANGED <<", kept, ">>") if kept else TRUE)
 
     def _changes(

@@ -16,6 +16,7 @@ from conclave.engines.tla.syntax import (
     Inexpressible,
     Term,
     as_value,
+    assignment,
     atom,
     call,
     conjunction,
@@ -33,6 +34,7 @@ from conclave.language.data.counters import counters_in
 from conclave.language.data.types import FifoLeaf, ScalarLeaf, Type
 from conclave.language.rules import Fairness
 from conclave.semantics.transitions.expr import Expr, Op, cell_of
+from conclave.semantics.transitions.substitution import substitute
 from conclave.semantics.transitions.system import Instance, LabelBlock
 
 _MAX_MESSAGES = 256
@@ -55,7 +57,8 @@ class _Group(NamedTuple):
 
 
 def idles(action: Term) -> Term:
-    return prefixed("ENABLED ", conjunction(action, atom("UNCHANGED vars")))
+    """Return whether an action can leave the state as it is. With ``UNCHANGED``, TLC warns whenever it cannot."""
+    return prefixed("ENABLED ", conjunction(action, assignment(atom("vars'"), atom("vars"))))
 
 
 class FairnessWriter:
@@ -95,7 +98,7 @@ class FairnessWriter:
         system = self._system
         terms = system.terms
         block = system.block_of(instance.label)
-        rest = instance.updates.get(block.queue) if block.queue is not None else None
+        rest = instance.own_updates.get(block.queue) if block.queue is not None else None
         if rest is not None and rest.op is Op.POP and cell_of(rest.args[0]) == block.queue:
             return False
         kept = [instance.guard]
@@ -103,7 +106,9 @@ class FairnessWriter:
             cell = system.cells[number]
             if isinstance(cell.leaf, ScalarLeaf):
                 kept.append(terms.eq(terms.cell(number, cell.leaf.low, cell.leaf.high, cell.kind), new))
-        return terms.and_(*kept) is not terms.false
+        # A step that sets a cell to a constant keeps it only if it has that value, as a timer that is due has not.
+        constants = {number: new for number, new in instance.updates.items() if new.is_const}
+        return substitute(terms, terms.and_(*kept), constants, {}) is not terms.false
 
     def _add(self, block: LabelBlock, action: Term, message: Expr | None, may_idle: bool) -> None:
         system = self._system

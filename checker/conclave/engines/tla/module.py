@@ -13,23 +13,27 @@ from conclave.engines.tla.actions import Actions
 from conclave.engines.tla.expressions import Translator
 from conclave.engines.tla.fairness import FairnessWriter
 from conclave.engines.tla.formulas import Claim, PropertyWriter
-from conclave.engines.tla.syntax import WIDTH, Inexpressible, Names, atom, comment, definition, identifier, listed
+from conclave.engines.tla.syntax import WIDTH, Inexpressible, Names, atom, comment, definition, listed
 from conclave.engines.tla.values import OPERATORS
+from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
+from conclave.language.timeouts.timing import timing_of
+from conclave.language.units import time_unit_of
 from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.requests.property_selection import PropertySelection
 from conclave.semantics.results.verdict import Outcome, Run
 
 _SIGNATURE = f"\\* Written by conclave export, version {VERSION}"
-_STANDARD = ("Integers", "Naturals", "Sequences", "FiniteSets", "TLC")
-_RESERVED = """Nat Int Seq Len Append Head Tail SubSeq SelectSeq Cardinality IsFiniteSet Print PrintT Assert JavaTime
-Permutations SortSeq RandomElement Any ToString None Empty Outside Beyond Now
-Init Next Spec Fairness vars _k _m _x"""
+_STANDARD_MODULES = "Bags FiniteSets Integers Naturals Randomization RealTime Reals Sequences TLC Toolbox"
+_STANDARD_NAMES = """Nat Int Seq Len Append Head Tail SubSeq SelectSeq Cardinality IsFiniteSet Print PrintT Assert
+JavaTime TLCGet TLCSet TLCEval Permutations SortSeq RandomElement Any ToString"""
+"""What the modules after ``EXTENDS`` define. A test reads the modules and their names from the jar of TLC."""
+_OWN_NAMES = "None Empty Outside Beyond Now Normalize Init Next Spec Fairness vars _k _m _x"
 
 _TRUST = (
     "Conclave has translated the Python of the model into these actions. TLC checks them with its own search and its "
-    "own algorithm for fair loops, but you still have to trust that translation. The numbers of nodes and faults, and "
-    "the sizes of the queues, are fixed."
+    "own algorithm for fair loops, but you still have to trust that translation, and the groups of steps in Fairness, "
+    "which are those of Conclave's own engine. The numbers of nodes and faults, and the sizes of the queues, are fixed."
 )
 _LINKS = "In a network, [a][b] is the link from a to b. The name of a delivery has the receiver first."
 _COUNTERS = "A counter without a bound is stored as its distance from the lowest one, so each step subtracts that."
@@ -64,7 +68,7 @@ class Export:
 def export(result: Run, selection: PropertySelection, scope: str) -> Export:
     """``result`` is that of a search of all single states. Raise ``Inexpressible`` if the steps cannot be written."""
     system = compile_model(result.model, [*selection.states])
-    names = Names([*_RESERVED.split(), *re.findall(r"^(\w+)\(", OPERATORS, re.MULTILINE)])
+    names = Names([*_STANDARD_NAMES.split(), *_OWN_NAMES.split(), *re.findall(r"^(\w+)\(", OPERATORS, re.MULTILINE)])
     translator = Translator(system, names)
     actions = Actions(system, translator, names)
     writer = PropertyWriter(actions)
@@ -95,8 +99,8 @@ def export(result: Run, selection: PropertySelection, scope: str) -> Export:
     declaration = textwrap.fill(f"VARIABLES {', '.join(translator.variables.values())}", WIDTH, subsequent_indent="  ")
     parts = [*_operators_for("\n".join([*conversions, *body])), *conversions, declaration, *body]
 
-    module = Names(_STANDARD).new(identifier(type(result.model).__name__))
-    remarks = [f"{result.title}: {scope}", _TRUST]
+    module = Names(_STANDARD_MODULES.split()).new(type(result.model).__name__)
+    remarks = [f"{result.title}: {scope}", *_tick_remark(result.model), _TRUST]
     remarks += [_LINKS] * bool(result.model.networks) + [_COUNTERS] * bool(result.model.counting)
     remarks += (f"Left out, {name}: {why}" for name, why in left_out.items())
     head = [
@@ -107,6 +111,13 @@ def export(result: Run, selection: PropertySelection, scope: str) -> Export:
     witnesses = {prop.name for prop in selection.states if prop.is_witness}
     configurations = [*_configurations(module, result, claims, witnesses)]
     return Export(module, "\n\n".join([*head, *parts, "====\n"]), configurations, left_out)
+
+
+def _tick_remark(model: Model) -> Iterator[str]:
+    timing = timing_of(model)
+    if timing.has_durations:
+        unit = time_unit_of(type(model)) or "in the model's unit of time"
+        yield f"A tick is {timing.resolution} {unit}. The action tick lets one pass, and all timers count ticks."
 
 
 def _operators_for(text: str) -> list[str]:

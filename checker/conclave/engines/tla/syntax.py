@@ -1,7 +1,8 @@
 """Terms of TLA+, their layout, and names.
 
 A ``Term`` is text with operands. Its constructors fold constants, and know where parentheses are needed.
-``with_sharing`` names the parts that TLC would compute twice, and ``definition`` breaks the result into lines.
+``with_sharing`` names the parts that TLC would compute twice, ``short_circuited`` spares it most of those in a
+condition, and ``definition`` breaks the result into lines.
 """
 
 import json
@@ -11,6 +12,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from enum import IntEnum
 from functools import cache
+from itertools import chain, count
 
 from conclave.base.errors import UsageError
 
@@ -171,6 +173,17 @@ def loose(*parts: str | Term) -> Term:
     return _term(parts, Level.LOOSE, Level.LOOSE, "", False)
 
 
+def singleton(name: Term, value: Term) -> Term:
+    r"""After ``\E``, this gives a name to a value, which TLC computes once."""
+    return fragment(name, r" \in {", value, "}")
+
+
+def binding(layers: Iterable[Iterable[Term]], body: Term) -> Term:
+    """Each layer has results of ``singleton``, whose values may use the names of earlier layers."""
+    quantifiers = [part for layer in layers for part in ("\n", listed(r"\E ", layer, " :"))]
+    return loose(*quantifiers[1:], "\n  ", body)
+
+
 def as_value(condition: Term) -> Term:
     """TLC would take each case of a condition in an action for a step of its own, unless it is compared."""
     if condition.level >= Level.RELATION:
@@ -179,22 +192,28 @@ def as_value(condition: Term) -> Term:
 
 
 class Names:
-    """Gives out identifiers. TLA+ has one scope for all of them."""
+    """Gives out the identifiers of one scope: a whole module, or the fields of a record."""
 
     def __init__(self, reserved: Iterable[str]) -> None:
         self._taken = {*reserved}
+        self._temporary: set[str] = set()
 
     def new(self, text: str) -> str:
-        wish = identifier(text)
-        name = next(one for k in range(1, 1 << 30) if (one := wish if k == 1 else f"{wish}_{k}") not in self._taken)
+        wish = _identifier(text)
+        candidates = chain([wish], (f"{wish}_{k}" for k in count(2)))
+        name = next(one for one in candidates if one not in self._taken and one not in self._temporary)
         self._taken.add(name)
         return name
 
     def temporaries(self) -> Iterator[str]:
-        return (name for k in range(1, 1 << 30) if (name := f"t{k}") not in self._taken)
+        """Yield names for use inside one definition. Other definitions may use them again."""
+        for name in (f"t{k}" for k in count(1)):
+            if name not in self._taken:
+                self._temporary.add(name)
+                yield name
 
 
-def identifier(text: str) -> str:
+def _identifier(text: str) -> str:
     """Keywords and the steps of proofs are in capitals, and an identifier needs a letter."""
     plain = re.sub(r"[^\x00-\x7f]", lambda found: f"u{ord(found[0]):X}", text)
     name = plain if plain.isidentifier() else re.sub(r"\W+", "_", plain).rstrip("_")
@@ -223,11 +242,45 @@ def with_sharing(body: Term, names: Names) -> Term:
         depth[term] = max((depth[operand] for operand in term.operands), default=0)
         if uses[term] > 1 and term.level is not Level.FRAGMENT and len(_flat(new[term])) > _MAX_REPEATED:
             depth[term] += 1
-            name = next(fresh)
-            layers.setdefault(depth[term], []).append(atom(rf"{name} \in {{", new[term], "}"))
-            new[term] = atom(name)
-    bindings = [part for k in sorted(layers) for part in (listed(r"\E ", layers[k], " :"), "\n")]
-    return loose(*bindings, "  ", new[body]) if bindings else body
+            name = atom(next(fresh))
+            layers.setdefault(depth[term], []).append(singleton(name, new[term]))
+            new[term] = name
+    return binding((layers[k] for k in sorted(layers)), new[body]) if layers else body
+
+
+def short_circuited(condition: Term, names: Names) -> Term:
+    """Like ``with_sharing``, but test the short conjuncts of a condition before any name is computed.
+
+    TLC asks many times in each state whether a step is enabled, and mostly a short test says no, as of an empty link.
+    """
+    match condition.parts:
+        case ("~", Term() as operand) if operand.bullet == "\\/":
+            return negation(short_circuited(operand, names))
+
+    if condition.bullet == "\\/":
+        cases = [_conjuncts(case) for case in condition.operands]
+        common = [part for part in cases[0] if all(part in case for case in cases)]
+        if not common:
+            return disjunction(*(_short_first(case, names) for case in cases))
+        rest = (conjunction(*(part for part in case if part not in common)) for case in cases)
+        condition = conjunction(*common, disjunction(*rest))
+    return _short_first(_conjuncts(condition), names)
+
+
+def _conjuncts(term: Term) -> list[Term]:
+    return term.operands if term.bullet == "/\\" else [term]
+
+
+def _short_first(conjuncts: Sequence[Term], names: Names) -> Term:
+    """Any order will do, since all expressions are total."""
+    short = [part for part in conjuncts if _length(part) <= _MAX_REPEATED]
+    return conjunction(*short, with_sharing(conjunction(*(part for part in conjuncts if part not in short)), names))
+
+
+@cache
+def _length(term: Term) -> int:
+    """Return about how long the text of a term is. Before its parts have names, that may be too long to write."""
+    return sum(len(part) if isinstance(part, str) else _length(part) for part in term.parts)
 
 
 def _is_lazy_call(term: Term) -> bool:

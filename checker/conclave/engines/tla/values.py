@@ -20,7 +20,6 @@ from conclave.engines.tla.syntax import (
     choice,
     definition,
     fragment,
-    identifier,
     listed,
     literal,
     plus,
@@ -115,6 +114,10 @@ def members_of(typ: Type) -> list[Term]:
     return [constant(typ.element_type, typ.element_type.at(k)) for k in range(typ.element_type.size)]
 
 
+def _field_names(typ: RecordType) -> list[str]:
+    return [*map(Names(["class"]).new, typ.names)]
+
+
 def selectors(typ: Type) -> list[tuple[Term, Type]]:
     """Return how to select each entry of a map or field of a record, and its type. Other types have none."""
     if isinstance(typ, MapType) and not isinstance(typ, SentSetType):
@@ -122,7 +125,7 @@ def selectors(typ: Type) -> list[tuple[Term, Type]]:
     if isinstance(typ, ClassType) and typ.cls is tuple:
         return [(fragment(f"[{k}]"), part) for k, part in enumerate(typ.types, 1)]
     if isinstance(typ, RecordType) and not isinstance(typ, UnionType):
-        return [(fragment(f".{identifier(name)}"), part) for name, part in typ.fields]
+        return [(fragment(f".{name}"), part) for name, part in zip(_field_names(typ), typ.types, strict=True)]
     return []
 
 
@@ -133,7 +136,7 @@ def _composed(typ: Type, values: Sequence[Term], tag: Term | None = None) -> Ter
             return atom(r"[_k \in ", listed("{", keys, "}"), " |-> ", values[0], "]")
         return listed("(", map(lambda key, value: relation(key, ":>", value), keys, values), ")", " @@")
     assert isinstance(typ, RecordType)
-    fields = [fragment(f"{identifier(name)} |-> ", value) for name, value in zip(typ.names, values, strict=True)]
+    fields = [fragment(f"{name} |-> ", value) for name, value in zip(_field_names(typ), values, strict=True)]
     if tag is not None:
         return listed("[", [fragment("class |-> ", tag), *fields], "]")
     return listed("<<", values, ">>") if getattr(typ, "cls", None) is tuple or not values else listed("[", fields, "]")
@@ -163,6 +166,35 @@ def item(queue: Term, place: Term, otherwise: Term) -> Term:
     return call("At", queue, place, otherwise)
 
 
+def parts_of(typ: Type, value: Term) -> Iterator[tuple[Type, Term]]:
+    """Yield the entries of a map or the fields of a record. A union has its class, and the fields of all variants."""
+    if not isinstance(typ, UnionType):
+        yield from ((part, selected(value, selector)) for selector, part in selectors(typ))
+        return
+
+    yield typ.types[0], (tag := call("ClassOf", value))
+    for index, part in enumerate(typ.types[1:], 1):
+        field = constant(part, part.first)
+        for k, (variant, indices) in enumerate(zip(typ.variants, typ.field_indices, strict=True)):
+            if index in indices:
+                own = selected(value, f".{_field_names(variant)[indices.index(index)]}")
+                field = choice(relation(tag, "=", constant(typ.types[0], typ.types[0].at(k))), own, field)
+        yield part, field
+
+
+def joined(typ: Type, parts: Sequence[Term]) -> Term:
+    """The inverse of ``parts_of``."""
+    if not isinstance(typ, UnionType):
+        return _composed(typ, parts)
+
+    value = NONE
+    for k, (variant, indices) in enumerate(zip(typ.variants, typ.field_indices, strict=True)):
+        name = constant(typ.types[0], typ.types[0].at(k))
+        own = _composed(variant, [parts[index] for index in indices], name)
+        value = choice(relation(parts[0], "=", name), own, value) if k else own
+    return value
+
+
 def leaves(typ: Type, value: Term, is_packed: bool = False) -> Iterator[tuple[Term, Codec]]:
     """Yield a term for each leaf of a value. In a packed one, a queue has a leaf for its length and each place."""
     match typ:
@@ -183,18 +215,9 @@ def leaves(typ: Type, value: Term, is_packed: bool = False) -> Iterator[tuple[Te
             yield from ((item(value, literal(k + 1), codec.blank), codec) for k in range(typ.capacity))
         case FifoType():
             yield value, Codec(Code.QUEUE, typ.element_type)
-        case UnionType():
-            yield (tag := call("ClassOf", value)), Codec(Code.LEAF, typ.types[0])
-            for index, part in enumerate(typ.types[1:], 1):
-                field = constant(part, part.first)
-                for k, (variant, indices) in enumerate(zip(typ.variants, typ.field_indices, strict=True)):
-                    if index in indices:
-                        own = selected(value, f".{identifier(variant.names[indices.index(index)])}")
-                        field = choice(relation(tag, "=", constant(typ.types[0], typ.types[0].at(k))), own, field)
-                yield from leaves(part, field, is_packed)
         case _:
-            for selector, part in selectors(typ):
-                yield from leaves(part, selected(value, selector), is_packed)
+            for part in parts_of(typ, value):
+                yield from leaves(*part, is_packed)
 
 
 def assembled(typ: Type, leaf: Callable[[Codec], Term], is_packed: bool = False) -> Term:
@@ -219,13 +242,7 @@ def assembled(typ: Type, leaf: Callable[[Codec], Term], is_packed: bool = False)
         case FifoType():
             return leaf(Codec(Code.QUEUE, typ.element_type))
         case UnionType():
-            tag, *fields = [assembled(part, leaf, is_packed) for part in typ.types]
-            value = NONE
-            for k, (variant, indices) in enumerate(zip(typ.variants, typ.field_indices, strict=True)):
-                name = constant(typ.types[0], typ.types[0].at(k))
-                own = _composed(variant, [fields[index - 1] for index in indices], name)
-                value = choice(relation(tag, "=", name), own, value) if k else own
-            return value
+            return joined(typ, [assembled(part, leaf, is_packed) for part in typ.types])
     return _composed(typ, [assembled(part, leaf, is_packed) for _, part in selectors(typ)])
 
 
@@ -308,6 +325,7 @@ With(S, x, is_in) == IF is_in THEN S \union {x} ELSE S \ {x}
 Chosen(q, is_in) == {q[k] : k \in {j \in DOMAIN q : is_in[j]}}
 Rank(q, x) == (CHOOSE k \in DOMAIN q : q[k] = x) - 1
 Min(a, b) == IF a < b THEN a ELSE b
+Lowest(S) == IF S = {} THEN 0 ELSE CHOOSE x \in S : \A y \in S : x <= y
 Div(a, b) == IF b > 0 THEN a \div b ELSE IF b < 0 THEN (0 - a) \div (0 - b) ELSE 0
 Mod(a, b) == IF b = 0 THEN 0 ELSE a - b * Div(a, b)
 Bit(k) == IF k < 0 THEN 0 ELSE 2^k

@@ -83,7 +83,7 @@ def build_normalizer(model: Model, cells: Cells) -> Normalizer:
     links = tuple(_link_normalizer(evaluator, name, shifts) for name in counting_links)
 
     minima = _minima_by_kind(terms, kinds, counters)
-    return Normalizer(is_normal, minima, tuple(shifts.values()), evaluator.context.updates(), advances, links)
+    return Normalizer(is_normal, minima, tuple(shifts.values()), evaluator.context.updates(), advances, links, dead)
 
 
 def _counters_at_heads(evaluator: Evaluator, networks: Sequence[str]) -> Iterator[_Occurrence]:
