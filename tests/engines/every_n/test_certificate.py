@@ -12,6 +12,7 @@ import z3
 
 from conclave.checking.verify_certificate import check_certificate
 from conclave.command.main import main
+from conclave.engines.every_n import consistency
 from conclave.engines.every_n.certificate import certificate_text
 from conclave.engines.every_n.invariants.goals import translate_goal
 from conclave.engines.every_n.invariants.lemmas import Lemma
@@ -82,7 +83,51 @@ def test_havoc_values_are_in_no_certificate() -> None:
 
 def test_cvc5_cross_checks_the_certificate(proof: Path) -> None:
     pytest.importorskip("cvc5")
-    assert check_certificate(proof)[1].reason.endswith("proved by Z3 and cvc5; about runs without a model error")
+    assert check_certificate(proof)[1].reason.endswith(
+        "proved by Z3 and cvc5; the assumptions are consistent; about runs without a model error"
+    )
+
+
+def answers_of_z3(text: str) -> list[str]:
+    context = z3.Context()
+    return z3.Z3_eval_smtlib2_string(context.ref(), text).splitlines()[1::2]
+
+
+def test_only_the_last_question_is_sat(proof: Path, proof_of_runs: Path) -> None:
+    for file in (proof, proof_of_runs):
+        *others, last = answers_of_z3(file.read_text())
+        assert ({*others}, last) == ({"unsat"}, "sat")
+
+
+@pytest.mark.parametrize(
+    ("old", "new"),
+    [(r"\(assert \(>= n 1\)\)", "(assert (< n n))"), (r"(lemma 1. \(\) Bool\n).*?\n(?=\()", r"\1false)\n")],
+)
+def test_the_last_question_shows_a_reviewer_a_contradiction(proof: Path, old: str, new: str) -> None:
+    assert answers_of_z3(re.sub(old, new, proof.read_text(), flags=re.S))[-1] == "unsat"
+
+
+def test_the_last_question_is_asked_again(proof: Path, tmp_path: Path) -> None:
+    """No state has 0 nodes."""
+    (changed := tmp_path / "changed.smt2").write_text(re.sub(r"(for n = |\(= n )3", r"\g<1>0", proof.read_text()))
+    found = check_certificate(changed)[1]
+    assert not found.accepted and found.reason == "its assumptions contradict each other for n = 0"
+
+
+def test_the_last_question_cannot_be_made_easier(proof: Path, tmp_path: Path) -> None:
+    head, _, tail = proof.read_text().rpartition("(assert |lemma 1|)\n")
+    assert "must be sat" in head
+    (changed := tmp_path / "changed.smt2").write_text(head + tail)
+    assert "other things than the model demands" in check_certificate(changed)[1].reason
+
+
+def test_a_question_that_z3_cannot_answer_is_left_out(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(consistency, "FIRST_RLIMIT", 1)
+    file = tmp_path / "proof.smt2"
+    assert main(["run", MODEL, "--engine", "every-n", "--property", "uniqueness", "--certificate", str(file)]) == 0
+    assert "Z3 has found no state" in file.read_text() and {*answers_of_z3(file.read_text())} == {"unsat"}
+    found = check_certificate(file)[1]
+    assert found.accepted and "consistent" not in found.reason
 
 
 @pytest.mark.parametrize(

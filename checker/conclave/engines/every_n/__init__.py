@@ -10,6 +10,6 @@ these stages, and a test keeps each from importing a later one:
 5. ``termination/`` proves that all runs end, by measures that every step decreases.
 
 Start with ``prover.py``, which combines the stages for invariants. ``theory.py`` pairs a translation with the model's
-lemmas, ``coverage.py`` says which runs a proof covers, and ``certificate.py`` writes and checks it as SMT-LIB. If a
-proof fails, ``diagnosis/`` finds a counterexample to induction to show.
+lemmas, ``coverage.py`` says which runs a proof covers, and ``certificate.py`` writes and checks it as SMT-LIB, with the
+question of ``consistency.py``. If a proof fails, ``diagnosis/`` finds a counterexample to induction to show.
 """

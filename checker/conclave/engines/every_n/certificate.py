@@ -2,7 +2,8 @@
 
 Only the lemmas and guessed measures of a certificate are read. The script is regenerated from them and the model, and
 solvers check the regenerated script. A certificate with the current ``TRANSLATION`` must match it, up to the order of
-operands. The formula that is proved for a lemma is exactly the one that is assumed elsewhere.
+operands. The formula that is proved for a lemma is exactly the one that is assumed elsewhere. The last question, which
+older certificates lack, is that of ``consistency.py``.
 
 An edited lemma may use the model's functions, Boolean connectives, ``=``, ``distinct``, ``ite``, ``let``, quantifiers,
 integer arithmetic, and ``select``, ``store`` and ``const`` on sets.
@@ -18,6 +19,13 @@ import z3
 
 from conclave.base.deadline import interruptible
 from conclave.base.version import VERSION
+from conclave.engines.every_n.consistency import (
+    check_consistency,
+    consistency_question,
+    initial_constants,
+    nodes_in,
+    satisfiable_question,
+)
 from conclave.engines.every_n.invariants.lemma_selection import find_unsat_core
 from conclave.engines.every_n.invariants.lemmas import Lemma
 from conclave.engines.every_n.invariants.node_induction import least_violation
@@ -66,6 +74,9 @@ OPERATORS = frozenset({
 })  # fmt: skip
 """Operators that a lemma may use, besides ``forall``, ``exists``, ``let`` and the model's functions."""
 
+_WITH_CONSISTENCY = "; The answer to the last question must be sat, and to all others unsat."
+_WITHOUT_CONSISTENCY = "; Each answer must be unsat. Z3 has found no state that shows the assumptions to be consistent."
+
 _COMMUTATIVE = {z3.Z3_OP_AND, z3.Z3_OP_OR, z3.Z3_OP_EQ, z3.Z3_OP_DISTINCT, z3.Z3_OP_ADD, z3.Z3_OP_MUL}
 
 Discharged = Sequence[tuple[VerificationCondition, Sequence[Lemma]]]
@@ -103,7 +114,9 @@ def certificate_text(
     used = [[names[lemma] for lemma in lemmas] for lemmas in cores]
     by_nodes = [names[lemma] for lemma, steps in proof.items() if not steps]
     script = _build_script(rules, formulas, used, [condition for condition, _ in results], by_nodes)
-    return script.text([*header(title, origin), *comments])
+    consistency = satisfiable_question(script.preamble, _assumptions(rules, formulas))
+    answers = _WITH_CONSISTENCY if consistency else _WITHOUT_CONSISTENCY
+    return replace(script, consistency=consistency).text([*header(title, origin), *comments, answers])
 
 
 @certificate_check
@@ -131,11 +144,14 @@ def verify(
     titles = {obligation.name for obligation in stored.obligations}
     by_nodes = [name for name in formulas if echoed(_in_any_state(name)) in titles]
 
+    nodes = nodes_in(stored.obligations[-1]) if stored.obligations else None
+    consistency = None if nodes is None else consistency_question(_assumptions(rules, formulas), nodes)
+
     # Solvers check the regenerated script, never the stored one, so a file cannot make them prove something else.
     has_translation = tokenize(TRANSLATION) in stored_tokens
     is_current = False
     if has_translation:
-        expected = _build_script(rules, formulas, used, extra, by_nodes)
+        expected = replace(_build_script(rules, formulas, used, extra, by_nodes), consistency=consistency)
         is_current = _tokenize(expected.text()) == stored_tokens or _is_reordered(text, expected)
         # Another version may word the same steps of a shipped model differently.
         if not is_current and f"; version: {VERSION}\n" in text:
@@ -151,15 +167,20 @@ def verify(
         used = [[*(assumed[echoed(vc.name)] or formulas)] for vc in _all_conditions(rules, formulas, extra, by_nodes)]
         expected = _build_script(rules, formulas, used, extra, by_nodes)
 
+    notes = []
     with interruptible(limits):
+        if consistency is not None:
+            notes.append(check_consistency(expected.preamble, consistency))
         cores = [_unsat_core(expected.preamble, obligation) for obligation in expected.obligations]
         try:
             validate([Lemma((), lemma) for lemma in formulas.values()])
         except NotValidated as error:
             raise Refused(f"the formulas are not known to be what the model does: {error}") from None
 
-    note = "" if is_current else "; an earlier version wrote the file, so only its lemmas were read"
-    return ProofScript(expected.preamble, cores).check_with_cvc5(limits, (INTERLEAVED, QUANTIFIERS)) + note
+    if not is_current:
+        notes.append("an earlier version wrote the file, so only its lemmas were read")
+    proved = ProofScript(expected.preamble, cores).check_with_cvc5(limits, (INTERLEAVED, QUANTIFIERS))
+    return "; ".join([proved, *notes])
 
 
 @certificate_check
@@ -218,7 +239,7 @@ def _is_reordered(text: str, expected: ProofScript) -> bool:
             key = head, *(sorted(parts) if is_unordered else parts)
             return by_id.setdefault(term.get_id(), numbers.setdefault(key, len(numbers)))
 
-        assertions = (command for one in script.obligations for command in one.assertions)
+        assertions = (command for one in script.questions for command in one.assertions)
         formulas = z3.parse_smt2_string("\n".join([*script.preamble, *assertions]))
         return [*map(shape, formulas)]
 
@@ -297,6 +318,12 @@ def _build_script(
         obligations.append(Obligation(condition.name, (*assumed, *formulas)))
     marks = [TRANSLATION] if rules.vocabulary.detail is None else [TRANSLATION, DETAILED]
     return ProofScript(["(set-logic ALL)", *marks, *declarations, *definitions], obligations)
+
+
+def _assumptions(rules: TranslatedRules, lemmas: Mapping[str, Term]) -> list[str]:
+    """Return all that the obligations take for granted of a state, and where to look for such a state."""
+    facts = [*rules.axioms, *initial_constants(rules, [*rules.axioms, *lemmas.values()])]
+    return [*map(symbol, lemmas), *dict.fromkeys(rename_bound_variables(fact, 0).sexpr() for fact in facts)]
 
 
 def _all_conditions(

@@ -42,15 +42,23 @@ def echoed(name: str) -> str:
 
 @dataclass(frozen=True)
 class ProofScript:
-    """The logic, declarations and definitions (``preamble``), and the obligations that use them."""
+    """The logic, declarations and definitions (``preamble``), and the obligations that use them.
+
+    ``consistency``: a last question, which must be ``sat``. ``read`` takes it for an obligation.
+    """
 
     preamble: Sequence[str]
     obligations: Sequence[Obligation]
+    consistency: Obligation | None = None
+
+    @property
+    def questions(self) -> list[Obligation]:
+        return [*self.obligations, *filter(None, [self.consistency])]
 
     def text(self, header: Sequence[str] = ()) -> str:
         """Format the script after the comments in ``header``. A solver must answer ``unsat`` to each obligation."""
         lines = [*header, *self.preamble]
-        for obligation in self.obligations:
+        for obligation in self.questions:
             lines += ["(push 1)", f'(echo "{echoed(obligation.name)}")', *obligation.assertions]
             lines += ["(check-sat)", "(pop 1)"]
         return "\n".join([*lines, ""])
