@@ -203,3 +203,18 @@ def test_folders_of_suites_are_watched(tmp_path: Path, names: list[str]) -> None
     finally:
         process.terminate()
         process.communicate()
+
+
+@pytest.mark.skipif(sys.platform == "win32", reason="needs process groups")
+def test_each_of_several_models_is_watched(tmp_path: Path) -> None:
+    (tmp_path / "counter.py").write_text(MODEL)
+    (tmp_path / "sizes.py").write_text("SIZE = 3\n")
+    command = [sys.executable, "-m", "conclave", "run", "plain-ring", "counter.py", "--watch"]
+    process = subprocess.Popen(command, cwd=tmp_path, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+    try:
+        assert "✗" not in read_until(process, "waiting for")
+        (tmp_path / "sizes.py").write_text("SIZE = 5\n")
+        assert "✗" in read_until(process, "waiting for")
+    finally:
+        process.terminate()
+        process.communicate()

@@ -125,39 +125,18 @@ def _rows(args: argparse.Namespace) -> Iterator[Row]:
     from conclave.explaining.failover.planning import plan_experiment
     from conclave.language.parameter_text import parse_parameters
     from conclave.loading.find_model import find_model
-    from conclave.regression.suites.grid import Grid, parse_ranges
+    from conclave.regression.suites.several_models import parse_grids
 
-    *earlier, (last, shared) = _split([args.model, *args.parameters])
-    models = [(name, find_model(name), own) for name, own in (*earlier, (last, []))]
-    known = {parameter for _, model, _ in models for parameter in model.declared_parameters}
-    for name, model, own in models:
-        others = known - model.declared_parameters.keys() | {*map(_name_in, own)}
-        assignments = [*own, *(one for one in shared if _name_in(one) not in others)]
-        ranges = parse_ranges(model, assignments)
-        cells = Grid(name, assignments, ranges).cells.values()
+    for grid in parse_grids([args.model, *args.parameters]):
+        cells = grid.cells.values()
         for number, cell in enumerate(cells, 1):
+            model = find_model(cell.model)
             values = parse_parameters(model, cell.assignments)
             plan = partial(plan_experiment, model, values, args.fault, args.cold, args.least_latency)
-            row = Row(name, cell.assignments, plan, has_range=bool(ranges))
+            row = Row(cell.model, cell.assignments, plan, has_range=bool(grid.ranges))
             if args.seconds is None or number in (1, len(cells)):
                 row.bind()
             yield row
-
-
-def _split(words: Sequence[str]) -> list[tuple[str, list[str]]]:
-    """Return each model with the assignments that follow it. A word beside a lone "=" is a mistyped assignment."""
-    models: list[tuple[str, list[str]]] = []
-    has_gap = any(word.startswith("=") or word.endswith("=") for word in words)
-    for word in words:
-        if models and (has_gap or "=" in word) and not Path(word.partition(":")[0]).is_file():
-            models[-1][1].append(word)
-        else:
-            models.append((word, []))
-    return models
-
-
-def _name_in(assignment: str) -> str:
-    return assignment.partition("=")[0].strip()
 
 
 def _request(args: argparse.Namespace, row: Row, deadline: Deadline) -> Request:

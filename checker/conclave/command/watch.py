@@ -109,7 +109,7 @@ def _roots(args: argparse.Namespace, suites: Sequence[Path]) -> Iterator[Path]:
 
     yield from suites
     if not suites:
-        yield _model_file(args.model)
+        yield from map(_model_file, [args.model, *(word for word in args.parameters if "=" not in word)])
     for suite in suites:
         with suppress(UsageError):  # the child reports it
             yield _model_file(read_suite(suite).model)

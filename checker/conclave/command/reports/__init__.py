@@ -8,7 +8,7 @@
   ``step_words.py`` for faults, and ``run_remarks.py``.
 * Diagrams: ``flow.py`` extracts what ``sequence/`` draws. Programs have a ``timeline/`` instead, and ``graphs/`` draws
   whole state graphs.
-* ``run_picture.py`` adds a title to a diagram.
+* ``run_picture.py`` adds a title to a diagram. ``curves.py`` draws the lines of charts.
 * Pages: ``run_page.py`` is the report, ``evidence.py`` its section for one verdict, and ``page.py`` the skeleton. All
   HTML and SVG is built with ``markup.py``, which escapes it. ``player.js`` steps through a trace.
   ``run_head.py`` begins the report with the main verdicts.

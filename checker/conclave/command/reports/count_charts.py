@@ -3,6 +3,7 @@
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from math import inf
 
+from conclave.command.reports.curves import curve_class, curve_key, curve_line
 from conclave.command.reports.markup import EMPTY, Markup, element, join
 from conclave.command.reports.settings_page import round_values
 from conclave.regression.suites.grid import Cell
@@ -13,8 +14,6 @@ _LEFT = 48
 _TOP = 12
 _WIDTH = 320
 _HEIGHT = 200
-_COLORS = 6
-_DASHES = ("none", "7 4", "2 3", "9 3 2 3")
 
 type _Curve = dict[int, float]
 """The count for each n; infinite if it is unbounded."""
@@ -64,20 +63,8 @@ def count_charts(cells: Sequence[Cell]) -> Markup:
             figures.append(_Chart(curves, sizes).figure(quantity))
     if not figures:
         return EMPTY
-    keys = (element("span", _sample_line(k), label) for k, label in enumerate(series))
+    keys = (element("span", curve_key(k), label) for k, label in enumerate(series))
     return join([element("div", *keys, class_="chips curve-keys"), element("div", *figures, class_="regions")])
-
-
-def _color(number: int) -> str:
-    return f"curve curve-{number % _COLORS}"
-
-
-def _line(number: int, points: str) -> Markup:
-    return element("polyline", points=points, class_=_color(number), stroke_dasharray=_DASHES[number % len(_DASHES)])
-
-
-def _sample_line(number: int) -> Markup:
-    return element("svg", _line(number, "0,6 34,6"), width=40, height=12, class_="key")
 
 
 class _Chart:
@@ -108,10 +95,10 @@ class _Chart:
         points = {n: f"{self._x(n):.1f},{self._y(value):.1f}" for n, value in curve.items() if value < inf}
         for left, right in zip(self._sizes, self._sizes[1:], strict=False):
             if left in points and right in points:
-                yield _line(number, f"{points[left]} {points[right]}")
+                yield curve_line(number, f"{points[left]} {points[right]}")
         for n, point in points.items():
             title = element("title", f"{label} n={n}: {round(curve[n], 2):g}")
-            yield element("polyline", title, points=f"{point} {point}", class_=f"{_color(number)} dot")
+            yield element("polyline", title, points=f"{point} {point}", class_=f"{curve_class(number)} dot")
 
     def _scales(self) -> Iterator[Markup]:
         for n in self._sizes[:: 1 + len(self._sizes) // 12]:

@@ -9,6 +9,7 @@ from math import floor, log10
 
 import numpy as np
 
+from conclave.command.reports.curves import curve_key, curve_line
 from conclave.command.reports.failover_tables import (
     UNTIL_ALL_FOLLOW,
     WITHOUT_LEADER,
@@ -30,9 +31,6 @@ _LEFT = 62
 _TOP = 12
 _WIDTH = 310
 _HEIGHT = 200
-_COLORS = 6
-_DASHES = ("none", "7 4", "2 3", "9 3 2 3")
-"""They tell curves apart where colors repeat, or cannot be seen."""
 _POINTS = 160
 _STRIPS_PER_LINE = 10
 """Between two lines of the grid, so many times show their values on hover."""
@@ -52,7 +50,7 @@ def failover_report(rows: Sequence[Row]) -> str:
                 axis = f"{quantity} ({unit})" if unit else quantity
                 figures += [_Chart(curves, is_tail).figure(axis) for is_tail in (False, True)]
 
-    keys = (element("span", _sample_line(k), label) for k, (label, _) in enumerate(labeled))
+    keys = (element("span", curve_key(k), label) for k, (label, _) in enumerate(labeled))
     body = element(
         "main",
         element("h1", "Failover times"),
@@ -74,14 +72,6 @@ def _table(table: Table) -> Markup:
         return element("tr", heading, *(element("td", cell) for cell in cells), class_=None if cells else "quantity")
 
     return element("table", element("tbody", *(line(*cells) for cells in table)), class_="figures")
-
-
-def _stroke(number: int) -> dict[str, str]:
-    return {"class_": f"curve curve-{number % _COLORS}", "stroke_dasharray": _DASHES[number % len(_DASHES)]}
-
-
-def _sample_line(number: int) -> Markup:
-    return element("svg", element("polyline", points="0,6 34,6", **_stroke(number)), width=40, height=12, class_="key")
 
 
 class _Chart:
@@ -118,7 +108,7 @@ class _Chart:
         if self._is_tail and 0 in heights:  # along the axis, it would claim a share that the runs do not show
             heights = heights[: heights.index(0) + 1]
         points = [f"{self._x(time):.1f},{_y(height):.1f}" for time, height in zip(times, heights, strict=False)]
-        return element("polyline", points=" ".join(points), **_stroke(number))
+        return curve_line(number, " ".join(points))
 
     def _strips(self) -> Iterator[Markup]:
         """Cover the chart with strips, each of which has the values of all curves at one time as its tooltip."""

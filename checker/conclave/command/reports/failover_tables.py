@@ -143,9 +143,8 @@ def tables(rows: Sequence[Row]) -> list[Table]:
             if any(intervals):
                 figures.append([f"{'  ' * (len(rows) > 1)}  {_CONFIDENCE}", *intervals, *[""] * has_marks])
 
-    seen = {NEVER_RECOVERED, TWO_LEADERS, *(failure for _, times in labeled_times for failure in times.failures)} - {
-        LATE
-    }
+    found = {failure for _, times in labeled_times for failure in times.failures}
+    seen = {NEVER_RECOVERED, TWO_LEADERS} | found - {LATE}
     facts: dict[str, Callable[[FailoverTimes], str]] = {
         failure.words: partial(_failed, failure) for failure in reversed(FAILURES) if failure in seen
     }
