@@ -26,7 +26,7 @@ PHASES = {
         "MemorySearch.advance": "growing tables",
         "MemorySearch._explore": "search",
     },
-    "conclave.checking.verdicts.states": {"exploration_result": "verdicts"},
+    "conclave.checking.answers.states": {"exploration_result": "verdicts"},
     "conclave.engines.audit.by_coverage": {"audit_search": "audit"},
     "conclave.engines.search.memory.state_graph": {"build_graph": "state graph"},
     "conclave.checking.adapters.explorer.graph_analysis": {"analyze_graph": "temporal properties"},

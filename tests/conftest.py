@@ -81,7 +81,7 @@ def pytest_configure(config: pytest.Config) -> None:
     # As if every file had changed since: no test is answered by what an earlier check has found.
     dependencies._STARTED_NS = 0
 
-    from conclave.deciding import budgets
+    from conclave.base import budgets
 
     # Trials would slow down every test with a violation. Tests of advice ask for the fixture `trials`.
     budgets.TRIAL_WORK = budgets.TIMED_TRIAL_WORK = 0
@@ -156,6 +156,6 @@ def short_audit(monkeypatch: pytest.MonkeyPatch) -> None:
 def trials() -> Iterator[None]:
     """Let all trials of advice finish."""
     with pytest.MonkeyPatch.context() as patch:
-        patch.setattr("conclave.deciding.budgets.TRIAL_WORK", 600)
-        patch.setattr("conclave.deciding.budgets.TIMED_TRIAL_WORK", 600)
+        patch.setattr("conclave.base.budgets.TRIAL_WORK", 600)
+        patch.setattr("conclave.base.budgets.TIMED_TRIAL_WORK", 600)
         yield

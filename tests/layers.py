@@ -17,7 +17,9 @@ LAYERS = {
         "tla"
     ),
     "loading": "",
-    "deciding": "",
+    "verdicts": "",
+    "workers": "",
+    "questions": "",
     "refuting": "",
     "diagnosing": "",
     "checking": "",

@@ -45,8 +45,8 @@ NEVER_SAMPLED = (
     "tests/stand_ins/",
     # Zones against ticks.
     "tests/engines/zones/",
-    "tests/deciding/sizes/test_saturated_gaps.py::test_numbered_heartbeats",
-    "tests/checking/verdicts/test_unexpired_timeouts.py",
+    "tests/questions/sizes/test_saturated_gaps.py::test_numbered_heartbeats",
+    "tests/checking/answers/test_unexpired_timeouts.py",
     "tests/durations/test_bad_luck.py",
     "tests/durations/test_forced_ties.py",
     # The published models.

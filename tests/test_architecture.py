@@ -18,7 +18,7 @@ from tests.trusted_core import CORE_FOR_SYSTEMS, DOORS, TOOL_ENTRIES, TOOLS, is_
 
 TOP = Path(__file__).parent.parent
 
-WAY_TO_A_VERDICT = ("loading", "deciding", "refuting", "diagnosing", "checking", "explaining")
+WAY_TO_A_VERDICT = ("loading", "verdicts", "workers", "questions", "refuting", "diagnosing", "checking", "explaining")
 CHECKER = ("base", "language", "semantics", "engines", *WAY_TO_A_VERDICT)
 """The layers that check a model. They know nothing of real code, suites and commands."""
 
@@ -202,19 +202,20 @@ def test_the_core_stays_small() -> None:
 
 
 PARTS = {
-    "deciding": (
-        "budgets evidence decision claims time_method tie_tick questions offsets suspend_lengths cutoffs knowledge "
-        "asking timing sizes lifted violations"
+    "verdicts": "evidence decision claims offsets suspend_lengths cutoffs knowledge timing violations",
+    "questions": (
+        "time_method tie_tick follow_up ahead fault_kinds simplest unknown ledger backstops extras spurious search "
+        "search_sequence sizes lifted"
     ),
     "checking": (
-        "engine tick_features race_limit settled_start sizing verdicts dispatch quantitative beyond further "
+        "engine tick_features race_limit settled_start sizing answers dispatch quantitative beyond further "
         "scopes plan agenda drift timed_cluster zone_checkpoint run_engine isolated_failover adapters settings "
         "verify_certificate"
     ),
 }
 
 
-def test_the_parts_of_deciding_and_checking_import_one_way() -> None:
+def test_the_parts_of_the_layers_of_a_check_import_one_way() -> None:
     """The exception is the registry, which finds the engines: they ask each other by name."""
     upward = set()
     for layer, listed in PARTS.items():
@@ -226,14 +227,14 @@ def test_the_parts_of_deciding_and_checking_import_one_way() -> None:
 
 
 MAKERS_OF_ANSWERS = (
-    "deciding/violations.py",
+    "verdicts/violations.py",
     "checking/adapters/",
-    "checking/verdicts/",
+    "checking/answers/",
     "checking/sizing.py",
-    "deciding/sizes/saturation.py",
-    "deciding/asking/spurious.py",
-    "deciding/asking/unknown.py",
-    "deciding/asking/ahead.py",
+    "questions/sizes/saturation.py",
+    "questions/spurious.py",
+    "questions/unknown.py",
+    "questions/ahead.py",
     "checking/beyond/unbounded_search.py",
     "refuting/walks/findings.py",
     "refuting/saved/replaying.py",
@@ -251,7 +252,7 @@ def test_only_the_decision_revises_the_answer_of_an_engine() -> None:
     with_verdicts = (one for one in files if not one.file.startswith("explaining/why/"))  # its outcomes are of steps
     editors = {one.file for one in with_verdicts if edits_verdicts(one.text)}
     others = {file for file in editors if not file.startswith(MAKERS_OF_ANSWERS)}
-    assert others == {"deciding/decision.py", "explaining/shrinking/simplification.py", "explaining/several/listing.py"}
+    assert others == {"verdicts/decision.py", "explaining/shrinking/simplification.py", "explaining/several/listing.py"}
 
 
 def functions_that_call(is_wanted: Callable[[ast.Call], bool], word: str) -> set[str]:
@@ -273,7 +274,7 @@ def test_one_function_changes_the_limits_of_a_proof() -> None:
 
     assert functions_that_call(sets_limits, "bounded_by") == {
         "semantics/results/verdict.py::revise_proof",  # only as its callers say
-        "deciding/decision.py::revise_limits",
+        "verdicts/decision.py::revise_limits",
         "semantics/results/verdict.py::as_unknown",  # what remains is no proof
         # These copy the limits of proofs into a summary: of several proofs, or of a time without a leader.
         "checking/settings/answer.py::_add_formula",
@@ -289,7 +290,7 @@ def test_only_the_decision_exchanges_a_proof_for_a_wider_one() -> None:
         return ast.unparse(call.func).endswith(".with_proof") and "revise_limits(" not in ast.unparse(call)
 
     assert functions_that_call(exchanges_proof, "with_proof") == {
-        "deciding/decision.py::_with_evidence",
+        "verdicts/decision.py::_with_evidence",
         "semantics/results/verdict.py::within_first_limits",  # it goes back to the narrower proof
     }
 
@@ -301,10 +302,10 @@ def test_the_decision_asks_no_engine_and_no_clock() -> None:
         "dataclasses.",
         "functools.",
         "typing.",
-        "conclave.deciding.evidence.",
+        "conclave.verdicts.evidence.",
         "conclave.semantics.results.",
     )
-    imports = modules()["conclave.deciding.decision"].imports
+    imports = modules()["conclave.verdicts.decision"].imports
     assert {name for name in imports if not name.startswith(allowed)} == {"conclave.language.properties.NO_MODEL_ERROR"}
 
 

@@ -5,8 +5,8 @@ import pytest
 from benchmarks import first_runs
 from benchmarks.process import ROOT, Failed
 from conclave.command.show_plan import plan_table
-from conclave.deciding.asking.log import PlanEntry
 from conclave.language.data.variant import AS_WRITTEN
+from conclave.workers.log import PlanEntry
 
 
 def test_only_the_rows_without_an_engine_are_no_search():

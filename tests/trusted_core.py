@@ -5,7 +5,17 @@ A path stands for all files that begin with it, unless a longer path names them.
 
 from typing import NamedTuple
 
-TRUSTED_CORE = ("base/", "language/", "semantics/", "loading/", "deciding/", "checking/", "specs/election.py")
+TRUSTED_CORE = (
+    "base/",
+    "language/",
+    "semantics/",
+    "loading/",
+    "verdicts/",
+    "workers/",
+    "questions/",
+    "checking/",
+    "specs/election.py",
+)
 """What every proof trusts: the meaning of a model, its translation, and the way from a request to its verdicts."""
 
 TOOLS = {
@@ -17,9 +27,9 @@ TOOLS = {
         "engines/probability/",
         "engines/confluence/",
         "engines/counterexamples/",
-        "deciding/violations.py",
+        "verdicts/violations.py",
         "checking/adapters/",
-        "checking/verdicts/",
+        "checking/answers/",
         "checking/quantitative/",
     ),
     "timed checker": (
@@ -85,7 +95,7 @@ class Door(NamedTuple):
     reason: str
 
 
-_RUNS = "``only_runs`` (``deciding/evidence.py``) lets no proof through."
+_RUNS = "``only_runs`` (``verdicts/evidence.py``) lets no proof through."
 _REPLAY = "The callers take only a verdict with a run. Without one, they prove nothing."
 _SIZES = "The search notices an overflow by itself, and a ◐ names each bound that Conclave has chosen."
 _WORDS = "It returns only words."
@@ -124,7 +134,7 @@ DOORS = {
         "explain_lasso explain_dead_end explain_bad_prefix describe_true", _WORDS
     ),
     "diagnosing/hints/idle_parameters.py": Door(
-        "with_idle_parameters", "``without_new_proofs`` (``deciding/asking/extras.py``) checks its result."
+        "with_idle_parameters", "``without_new_proofs`` (``questions/extras.py``) checks its result."
     ),
     "diagnosing/faults/untried.py": Door(
         "untried_faults untried_in faults_to_add UntriedFaults", "It proposes faults. An answer names those it covers."
@@ -138,8 +148,8 @@ TOOL_ENTRIES = (
     "checking/drift/rate.py",
     "checking/timed_cluster.py",
     "checking/zone_checkpoint.py",
-    "checking/verdicts/certificates.py",
-    "checking/verdicts/credits.py",
+    "checking/answers/certificates.py",
+    "checking/answers/credits.py",
     # A model's name may be that of an upgrade, or of a revision.
     "loading/versions/names.py",
     # The compiler and the properties ask these only about the model of an upgrade.
@@ -155,7 +165,7 @@ TOOL_ENTRIES = (
     "engines/smt/effort.py",
     "engines/zones/locality.py",
     # What a temporal formula reads and asks.
-    "checking/verdicts/goals.py",
+    "checking/answers/goals.py",
     "engines/counterexamples/confirm.py",
     "engines/liveness/graph/labels.py",
     "engines/liveness/graph/step_names.py",
@@ -173,12 +183,12 @@ TOOL_ENTRIES = (
 
 CORE_FOR_SYSTEMS = {
     "base": (
-        "annotations cache channel commands cores deadline errors exact lazy_imports locks masking numerals "
+        "annotations budgets cache channel commands cores deadline errors exact lazy_imports locks masking numerals "
         "replace_file scheduler shrinking stack syntax text tracing waiting work worker worker_pool"
     ),
-    "deciding": "budgets cutoffs",
-    "deciding/asking": "fault_kinds unknown",
-    "deciding/timing": "common_start",
+    "verdicts": "cutoffs",
+    "questions": "fault_kinds unknown",
+    "verdicts/timing": "common_start",
     "engines/liveness": "run_graph",
     "engines/liveness/graph": "scc",
     "engines/search": "exploration",

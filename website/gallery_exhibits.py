@@ -25,7 +25,6 @@ from conclave.command.reports.run_picture import result_picture
 from conclave.command.reports.sequence.layout import PHONE_WIDTH
 from conclave.command.reports.standalone.standalone_page import standalone_page
 from conclave.command.show_verdicts import shown_verdicts
-from conclave.deciding.questions import first_question
 from conclave.explaining.example_runs import find_example
 from conclave.explaining.shrinking.simplification import simplify_traces
 from conclave.language.parameter_text import instantiate, parse_parameters
@@ -35,6 +34,7 @@ from conclave.loading.find_model import find_model, violated_by_mistake
 from conclave.semantics.compiler.reuse import reusing_systems
 from conclave.semantics.native.kernels.load_kernels import load_kernels
 from conclave.semantics.requests.memory_limit import default_memory
+from conclave.semantics.requests.questions import first_question
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.verdict import Outcome, Run

@@ -11,7 +11,7 @@ from typing import Any
 import pytest
 from hypothesis import strategies as st
 
-from conclave.checking.verdicts.temporal import decide
+from conclave.checking.answers.temporal import decide
 from conclave.engines.counterexamples.confirm import confirm_lasso
 from conclave.engines.liveness.run_graph import RunGraph
 from conclave.engines.search.exploration import explore

@@ -6,10 +6,10 @@ import pytest
 
 from conclave import Election, Map, Param, check, rule
 from conclave.base.errors import InternalError
-from conclave.deciding.evidence import BoundedBy, Carries, RelatedAnswer, SimplerRun, Widened
 from conclave.explaining.shrinking import simplification
 from conclave.semantics.results.cutoffs import Cutoff, CutoffKind
 from conclave.semantics.results.verdict import Outcome, Verdict
+from conclave.verdicts.evidence import BoundedBy, Carries, RelatedAnswer, SimplerRun, Widened
 
 pytestmark = pytest.mark.soundness
 

@@ -3,16 +3,16 @@
 import pytest
 
 from conclave import Among, Election, Instant, Map, Param, Range, check, initial, rule, timeout
+from conclave.base import budgets
 from conclave.checking.agenda.table import SOME_UNTIL_GOAL
 from conclave.checking.further import initial_goals
 from conclave.checking.run_engine import run_engine
-from conclave.deciding import budgets
-from conclave.deciding.decision import decide
-from conclave.deciding.time_method import time_method
+from conclave.questions.time_method import time_method
 from conclave.refuting.first_runs.first_runs import take_first_runs
 from conclave.refuting.first_runs.orderly import OrderlyRun
 from conclave.refuting.walks.stepper import LOOK_UP
 from conclave.semantics.requests.request import Request
+from conclave.verdicts.decision import decide
 from tests.fast_clock import FAST, set_clock_speed
 
 

@@ -8,9 +8,9 @@ import pytest
 from conclave.base.errors import ModelMistake
 from conclave.checking.beyond.revision import start_first_walks
 from conclave.checking.run_engine import run_engine
-from conclave.deciding.asking.ahead import JobsAhead
-from conclave.deciding.asking.search import Check
-from conclave.deciding.lifted.walks import WalksBeyond, walks_key
+from conclave.questions.ahead import JobsAhead
+from conclave.questions.lifted.walks import WalksBeyond, walks_key
+from conclave.questions.search import Check
 from conclave.semantics.requests.request import Request
 
 SOURCE = """

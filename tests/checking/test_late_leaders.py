@@ -3,9 +3,9 @@
 import pytest
 
 from conclave import Election, Param, Range, Var, check, rule, when
+from conclave.base import budgets
 from conclave.checking.further import empty_uniqueness
 from conclave.checking.further.empty_uniqueness import has_leader_in_random_runs
-from conclave.deciding import budgets
 from conclave.semantics.interpreter.interpreter import Interpreter
 
 

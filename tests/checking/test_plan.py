@@ -9,23 +9,23 @@ from random import Random
 
 import pytest
 
+from conclave.base import budgets
 from conclave.base.deadline import Cause
 from conclave.checking.adapters.auto import unbounded_first
 from conclave.checking.dispatch import dispatch
 from conclave.checking.further import more_early_timeouts
 from conclave.checking.run_engine import run_engine
 from conclave.command.main import main
-from conclave.deciding import budgets
-from conclave.deciding.asking.ahead import JobsAhead
-from conclave.deciding.asking.follow_up import as_sample, follow_up
-from conclave.deciding.asking.log import recording
-from conclave.deciding.asking.search import Check
 from conclave.language.params import UNLIMITED
+from conclave.questions.ahead import JobsAhead
+from conclave.questions.follow_up import as_sample, follow_up
+from conclave.questions.search import Check
 from conclave.semantics.compiler.compile import Compiler
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
 from conclave.semantics.requests.widening import WIDENING_SECONDS
 from conclave.semantics.results.verdict import Stop, withheld
+from conclave.workers.log import recording
 from tests.checking.beyond.elections import SOURCE, election_blanks
 from tests.checking.scopes.heartbeats import SOURCE as HEARTBEATS
 from tests.editing import edited

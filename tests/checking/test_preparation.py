@@ -12,13 +12,13 @@ from conclave.checking.agenda.table import RANDOM_RUNS, SOME_UNTIL_GOAL
 from conclave.checking.dispatch import dispatch
 from conclave.checking.run_engine import run_engine
 from conclave.command.show_unknown import unknown_text
-from conclave.deciding.asking.runner import Runner
-from conclave.deciding.asking.unknown import all_unknown, out_of_time
 from conclave.diagnosing.hints.growth_text import describe_preparation
+from conclave.questions.unknown import all_unknown, out_of_time
 from conclave.semantics.requests.forecast import SearchHistory
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.weaker import WeakerAnswer
+from conclave.workers.runner import Runner
 from tests.checking.agenda.pacing import only
 from tests.checking.scopes.small_models import Rounds
 

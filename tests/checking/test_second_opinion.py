@@ -4,10 +4,10 @@ from dataclasses import replace
 
 from conclave import Election, Range, Var, check, rule, within
 from conclave.checking.further.second_opinion import second_opinion
-from conclave.deciding.asking.ahead import JobsAhead
-from conclave.deciding.asking.search import Check
-from conclave.deciding.decision import decide
+from conclave.questions.ahead import JobsAhead
+from conclave.questions.search import Check
 from conclave.semantics.requests.request import Request
+from conclave.verdicts.decision import decide
 
 
 class Renews(Election):

@@ -31,9 +31,9 @@ from conclave import (
 )
 from conclave.base.deadline import Cause, Deadline
 from conclave.checking.run_engine import run_engine
-from conclave.deciding.asking.search_sequence import SearchSequence, StandInSearch
-from conclave.deciding.evidence import Relation, StandIn
+from conclave.questions.search_sequence import SearchSequence, StandInSearch
 from conclave.semantics.requests.request import Request
+from conclave.verdicts.evidence import Relation, StandIn
 
 pytestmark = pytest.mark.soundness
 

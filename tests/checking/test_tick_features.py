@@ -5,10 +5,10 @@ import pytest
 from conclave.base.deadline import Cause, Deadline
 from conclave.checking.adapters.explorer.zones.check import check_with_zones
 from conclave.checking.run_engine import run_engine
-from conclave.deciding.asking.unknown import all_unknown
-from conclave.deciding.time_method import time_method
 from conclave.engines.zones.automaton import Automaton
 from conclave.engines.zones.undecided import Undecided
+from conclave.questions.time_method import time_method
+from conclave.questions.unknown import all_unknown
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Stop
 from tests.checking.scopes.heartbeats import FOLDS, SOURCE

@@ -9,6 +9,7 @@ from unittest.mock import Mock
 
 import pytest
 
+from conclave.base import budgets
 from conclave.base.deadline import Cause, Deadline
 from conclave.base.errors import UsageError
 from conclave.base.process_memory import resident_bytes, with_descendants
@@ -19,17 +20,16 @@ from conclave.checking.agenda.standing import Standing
 from conclave.checking.dispatch import dispatch
 from conclave.checking.run_engine import run_engine
 from conclave.checking.scopes.report import Report, StandInAnswer
-from conclave.deciding import budgets
-from conclave.deciding.asking import cluster
-from conclave.deciding.asking.ledger import Ledger
-from conclave.deciding.asking.runner import Runner
-from conclave.deciding.asking.sent_request import SentRequest
-from conclave.deciding.asking.unknown import all_unknown
-from conclave.deciding.evidence import THE_MODEL, Tried
 from conclave.loading.find_model import files_read, find_model
+from conclave.questions.ledger import Ledger
+from conclave.questions.unknown import all_unknown
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome, Stop
 from conclave.semantics.results.weaker import Trial, TrialKind
+from conclave.verdicts.evidence import THE_MODEL, Tried
+from conclave.workers import cluster
+from conclave.workers.runner import Runner
+from conclave.workers.sent_request import SentRequest
 from tests.base.ray_home import own_home  # noqa: F401
 from tests.checking.agenda.pacing import guess, only, work
 from tests.editing import edited

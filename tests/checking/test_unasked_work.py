@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from conclave import Election, Map, rule
-from conclave.base import work
+from conclave.base import budgets, work
 from conclave.base.deadline import OutOfTime, check_deadlines, under_deadline
 from conclave.base.work import DIAGRAM_NODE, SOLVER_STEP, Allowance, recording_backstops, spend, spending
 from conclave.base.worker_iterator import iterate_in_worker
@@ -18,15 +18,14 @@ from conclave.checking.run_engine import run_engine
 from conclave.checking.scopes import wider_limits
 from conclave.command.common import EXIT_OK
 from conclave.command.main import main
-from conclave.deciding import budgets
 from conclave.engines.bdd.discharge import discharge
 from conclave.engines.smt.limits import Limits
 from conclave.engines.smt.script import Obligation
 from conclave.semantics.requests.request import Request
 from conclave.semantics.requests.widening import WIDENING_SECONDS
 from conclave.semantics.results.engine_names import EVERY_N, SIMULATE
-from tests.deciding.timing.counting_standby import standby
 from tests.fast_clock import FAST, set_clock_speed
+from tests.verdicts.timing.counting_standby import standby
 
 FENCING = """
 from conclave import Election, Map, Range, Var, rule, within

@@ -8,8 +8,8 @@ from pathlib import Path
 
 import pytest
 
+from conclave.base import budgets
 from conclave.command.new_election.my_election import MyElection
-from conclave.deciding import budgets
 from conclave.regression.comparing.neighbors import Origin, WorkLimit, neighbors_of
 from tests.command.repositories import as_in_a_new_process, commit, git
 from tests.editing import edited

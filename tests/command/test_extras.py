@@ -26,10 +26,10 @@ from conclave import (
     timeout,
     when,
 )
+from conclave.base import budgets
 from conclave.base.extras import RAISE_BUGS
 from conclave.command import progress
 from conclave.command.main import main
-from conclave.deciding import budgets
 from conclave.engines.audit.discrepancy import AuditError
 from conclave.explaining.shrinking import simplification
 from conclave.explaining.shrinking.simplification import simplify_traces

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from conclave.base.deadline import OutOfMemory, check_deadlines
-from conclave.deciding.asking.memory_guard import within_memory
+from conclave.workers.memory_guard import within_memory
 from tests.regression.suites.commands import conclave
 
 

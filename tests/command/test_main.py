@@ -14,7 +14,7 @@ from typing import Any
 import pytest
 
 from conclave.base.cache import read_cached, write_cached
-from conclave.checking.verdicts.states import exploration_result
+from conclave.checking.answers.states import exploration_result
 from conclave.command.main import build_parser, main
 from conclave.semantics.native.kernels.load_kernels import compile_kernels, kernel_cache_path
 from tests.editing import edited
@@ -280,7 +280,7 @@ def test_results_are_printed_after_a_late_interrupt(
             raise KeyboardInterrupt
         return exploration_result(*arguments)
 
-    monkeypatch.setattr("conclave.checking.verdicts.states.exploration_result", interrupted_once)
+    monkeypatch.setattr("conclave.checking.answers.states.exploration_result", interrupted_once)
     assert main(["run", "chang-roberts", "n=3"]) == 1
     out = capsys.readouterr().out
     assert calls == 2

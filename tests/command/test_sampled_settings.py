@@ -25,10 +25,10 @@ from conclave import (
     timeout,
     when,
 )
+from conclave.base import budgets
 from conclave.base.worker import worker_processes
 from conclave.checking.settings import sample_checks
 from conclave.command.common import EXIT_FAILED, EXIT_OK
-from conclave.deciding import budgets
 from conclave.errors import UsageError
 from conclave.semantics.results.verdict import Outcome
 from tests.command.features.commands import Refusal, command

@@ -5,8 +5,8 @@ from typing import Any
 import pytest
 
 from conclave import find_settings
+from conclave.base import budgets
 from conclave.base.deadline import Cause
-from conclave.deciding import budgets
 from tests.fast_clock import FAST, set_clock_speed
 from tests.random_cases import middle
 

@@ -26,11 +26,11 @@ from conclave import (
     within,
 )
 from conclave.base.text import Context, Phrase
+from conclave.checking.further.assumed_timing import assumptions_on_links
 from conclave.command.main import main
 from conclave.command.show_scope import notes_text, scope_text
 from conclave.command.show_verdicts import shown_verdicts, verdicts_text
 from conclave.command.terminal import wrap_text
-from conclave.deciding.timing.assumptions import assumptions_on_links
 from conclave.language.data.counters import counter_types
 from conclave.loading.dependencies import _normalized_code
 from conclave.loading.find_model import find_model, shipped_models

@@ -12,8 +12,8 @@ from conclave.base.text import Text
 from conclave.command.main import build_parser, main
 from conclave.command.show_unknown import reruns_in, unknown_command
 from conclave.command.show_verdicts import verdicts_text
-from conclave.deciding.asking.unknown import SMALLER, all_unknown, stop_with_remedy
 from conclave.loading.find_model import find_model
+from conclave.questions.unknown import SMALLER, all_unknown, stop_with_remedy
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.reasons import (
     ON_DISK,

@@ -8,12 +8,12 @@ from conclave.base.deadline import Cause
 from conclave.base.text import Text
 from conclave.command.show_verdicts import verdicts_text
 from conclave.command.time_spent import time_clauses
-from conclave.deciding.asking.log import new_entry
-from conclave.deciding.asking.unknown import all_unknown, stop_with_remedy
 from conclave.loading.find_model import find_model
+from conclave.questions.unknown import all_unknown, stop_with_remedy
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.reasons import TimeSpent
 from conclave.semantics.results.weaker import WeakerAnswer
+from conclave.workers.log import new_entry
 from tests.language.own_names import define
 
 

@@ -8,7 +8,7 @@ from conclave import check
 from conclave.command.main import main
 from conclave.command.reports.evidence import outcome_badge, property_chip
 from conclave.command.show_verdicts import summary_line, verdicts_text
-from conclave.deciding.asking.log import _summary
+from conclave.workers.log import _summary
 
 
 def ticks_in(text: str) -> int:

@@ -9,9 +9,9 @@ import pytest
 from conclave import check
 from conclave.checking.adapters.explorer import dropping
 from conclave.checking.run_engine import run_engine
-from conclave.deciding.asking.log import recording
 from conclave.engines.search import exploration
 from conclave.semantics.results.verdict import Outcome, Run
+from conclave.workers.log import recording
 from tests.durations.ignored_messages import drops_messages, request_for
 from tests.random_cases import middle
 from tests.random_models import RandomModel

@@ -12,7 +12,6 @@ from conclave import Election, Map, Network, Param, check, receive, restart_time
 from conclave.command.main import main
 from conclave.command.reports.live.simulator import StepSimulator
 from conclave.command.reports.standalone.standalone_page import embedded_explorer
-from conclave.deciding.asking.serialization import from_bytes, to_bytes
 from conclave.engines.counterexamples.confirm import shortest_bad_prefix
 from conclave.explaining.shrinking.simplification import simplify_traces
 from conclave.explaining.time_axis import TimeAxis
@@ -31,6 +30,7 @@ from conclave.semantics.interpreter.swarm import random_run
 from conclave.semantics.requests.property_selection import select_properties
 from conclave.semantics.results.verdict import Outcome, Run, VerdictBuilder
 from conclave.semantics.traces.replay import ReplayError, replay_in
+from conclave.workers.serialization import from_bytes, to_bytes
 from tests.random_cases import cases
 
 

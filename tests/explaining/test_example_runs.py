@@ -7,10 +7,10 @@ from xml.etree import ElementTree
 import pytest
 
 from conclave import Election, Model, Range, Var, check, rule, when
+from conclave.base import budgets
 from conclave.base.deadline import Deadline
 from conclave.command.main import main
 from conclave.command.reports.run_picture import result_picture
-from conclave.deciding import budgets
 from conclave.explaining.example_runs import find_example
 from conclave.language.parameter_text import instantiate, parse_parameters, shown_parameters
 from conclave.loading.find_model import find_model, shipped_models

@@ -2,14 +2,14 @@
 
 from dataclasses import replace
 
-from conclave.deciding.asking.follow_up import with_limits_of
-from conclave.deciding.asking.serialization import from_bytes, to_bytes
 from conclave.language.data.sizes import size_overrides
 from conclave.language.data.stored_sizes import parse_stored_sizes, stored_sizes
 from conclave.language.data.variant import LeafCeiling, Variant, copy_model, variant_of
 from conclave.language.parameter_text import title_of
 from conclave.language.timeouts.competition import competing_timing
 from conclave.models.raft import Raft
+from conclave.questions.follow_up import with_limits_of
+from conclave.workers.serialization import from_bytes, to_bytes
 
 
 def test_a_copy_keeps_what_it_does_not_change():

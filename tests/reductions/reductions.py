@@ -19,18 +19,18 @@ from conclave.checking.adapters.explorer.zones.findings import ZoneFindings
 from conclave.checking.adapters.explorer.zones.hulls import HullFindings
 from conclave.checking.run_engine import run_engine
 from conclave.checking.scopes.any_stall import any_stall
-from conclave.deciding.asking.ahead import JobsAhead
-from conclave.deciding.asking.search import FoldedSearch
-from conclave.deciding.evidence import ForAnyStall
-from conclave.deciding.questions import longest_stall, with_longer_stall
 from conclave.engines.search.restored_runs import FullLink
 from conclave.engines.zones.audit import random_walk
 from conclave.engines.zones.search import ZoneSearch
 from conclave.language.data.lifted_bounds import is_saturated
 from conclave.language.timeouts.waits import has_instants
+from conclave.questions.ahead import JobsAhead
+from conclave.questions.search import FoldedSearch
+from conclave.semantics.requests.questions import longest_stall, with_longer_stall
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.scope_text import SKIPS_IGNORED
 from conclave.semantics.results.verdict import Run
+from conclave.verdicts.evidence import ForAnyStall
 from tests.editing import edited
 from tests.language.snippets import load_class
 from tests.reductions.agreement import compare_quiet_moments, compare_verdicts

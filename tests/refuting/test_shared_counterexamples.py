@@ -77,6 +77,6 @@ class Quits(Election):
 
 
 def test_a_run_with_more_early_timeouts_refutes_a_tick_for_one(monkeypatch):
-    monkeypatch.setattr("conclave.deciding.budgets.EARLY_TIMEOUTS_GRAPH_STATES", 0)
+    monkeypatch.setattr("conclave.base.budgets.EARLY_TIMEOUTS_GRAPH_STATES", 0)
     assert check(Quits, early_timeouts=1).holds
     assert {"agreement", "recovery"} <= check(Quits).violated.keys()

@@ -158,7 +158,7 @@ def test_a_recorded_violation_drives_the_widening(conclave: Command, monkeypatch
     assert "✗ as expected" in conclave("check s.toml --record")
     assert '"violated"' in Path("s.toml").read_text() and "counterexamples" not in Path("s.toml").read_text()
 
-    monkeypatch.setattr("conclave.deciding.budgets.EXPECTED_VIOLATION_WORK", 0.5)
+    monkeypatch.setattr("conclave.base.budgets.EXPECTED_VIOLATION_WORK", 0.5)
     Path("fixed.py").write_text(edited(Path(MODEL).read_text(), "self.missed[i] >= self.limit", "False"))
     edit("s.toml", MODEL, "fixed.py")
     output = conclave("check s.toml", EXIT_FAILED)

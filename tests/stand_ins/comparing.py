@@ -9,13 +9,13 @@ from dataclasses import replace
 from math import inf
 from typing import Any
 
-from conclave.deciding.decision import carried
-from conclave.deciding.evidence import OfStandIn, StandIn
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.cutoffs import CutoffKind
 from conclave.semantics.results.outage import TIME_LIMIT
 from conclave.semantics.results.verdict import Outcome, Verdict
+from conclave.verdicts.decision import carried
+from conclave.verdicts.evidence import OfStandIn, StandIn
 from tests.random_models import RandomModel
 from tests.stand_ins.formulas import Formula, holds, recovers
 from tests.stand_ins.questions import source_with

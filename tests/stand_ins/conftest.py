@@ -1,6 +1,6 @@
 import pytest
 
-from conclave.deciding.evidence import OfStandIn
+from conclave.verdicts.evidence import OfStandIn
 
 
 @pytest.fixture
@@ -12,5 +12,5 @@ def answers(monkeypatch: pytest.MonkeyPatch) -> list[OfStandIn]:
         recorded.append(OfStandIn(*fields))
         return recorded[-1]
 
-    monkeypatch.setattr("conclave.deciding.claims.OfStandIn", record)
+    monkeypatch.setattr("conclave.verdicts.claims.OfStandIn", record)
     return recorded

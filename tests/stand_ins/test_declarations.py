@@ -8,8 +8,8 @@ from pathlib import Path
 import pytest
 
 import conclave
-from conclave.deciding.decision import carries_of
-from conclave.deciding.evidence import Carries, Relation
+from conclave.verdicts.decision import carries_of
+from conclave.verdicts.evidence import Carries, Relation
 
 pytestmark = pytest.mark.soundness
 
@@ -29,23 +29,23 @@ DECLARATIONS = {
     "checking.drift.searches.WIDENED": (MORE, f"{OF_ALL_RUNS} PROBABILITY"),
     "checking.drift.searches.FIXED_RATES": (FEWER, f"{OF_SOME_RUN} CTL PROBABILITY TIES"),
     "checking.drift.searches._WITHOUT_STALLS": (FEWER, OF_SOME_RUN),
-    "deciding.evidence.THE_MODEL": (SAME, EVERYTHING),
+    "verdicts.evidence.THE_MODEL": (SAME, EVERYTHING),
     "checking.scopes.easier.SHORTER_STALL": (FEWER, f"{OF_SOME_RUN} PROBABILITY TIES"),
     "checking.race_limit.FEW_RACES": (FEWER, f"{OF_SOME_RUN} CTL PROBABILITY TIES"),
     "checking.scopes.any_stall.FOLDED_LINKS": (MORE, OF_ALL_RUNS),
     "refuting.timed.timed_runs.TIMED_RUNS": (FEWER, f"{OF_SOME_RUN} PROBABILITY"),
     "checking.scopes.until_goal.RUNS_UNTIL_GOAL": (FEWER, f"{OF_SOME_RUN} PROOFS PROBABILITY TIES"),
-    "deciding.sizes.saturation.SATURATED_GAPS": (MORE, f"{OF_ALL_RUNS} {REPLAYED}"),
-    "deciding.sizes.saturation.WITHIN_BOUND": (FEWER, EVERYTHING),
+    "questions.sizes.saturation.SATURATED_GAPS": (MORE, f"{OF_ALL_RUNS} {REPLAYED}"),
+    "questions.sizes.saturation.WITHIN_BOUND": (FEWER, EVERYTHING),
 }
 MAY_BE_EXACT = {"FEW_RACES", "SATURATED_GAPS"}
 """Everything carries over from these if their search has neither added nor left out a run."""
 
 COPIES = {
-    "deciding.decision": ["names_limit=False"],
-    "deciding.evidence": ["relation=Relation.EQUIVALENT"],
+    "verdicts.decision": ["names_limit=False"],
+    "verdicts.evidence": ["relation=Relation.EQUIVALENT"],
     "checking.scopes.easier": ["cutoffs=limits"],
-    "deciding.sizes.saturation": ["confirms=REPLAYED | Carries.NON_VACUITY"],
+    "questions.sizes.saturation": ["confirms=REPLAYED | Carries.NON_VACUITY"],
 }
 """Where a copy of a declaration carries something else."""
 

@@ -6,9 +6,9 @@ from random import Random
 import pytest
 
 from conclave.base.thresholds import LOW_THRESHOLDS
+from conclave.checking.answers.goals import goal_of
 from conclave.checking.run_engine import run_engine
 from conclave.checking.scopes.until_goal import RUNS_UNTIL_GOAL, answer_of
-from conclave.checking.verdicts.goals import goal_of
 from conclave.language.formulas.formula import And, Atom, Constant, Implies, Not, Or
 from tests.generation.examples import batches
 from tests.stand_ins.comparing import Case, proofs_by

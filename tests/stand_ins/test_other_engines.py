@@ -4,11 +4,11 @@ from collections import Counter
 
 import pytest
 
+from conclave.base import budgets
 from conclave.checking.adapters.symbolic.turns import _TURN
 from conclave.checking.run_engine import run_engine
-from conclave.deciding import budgets
-from conclave.deciding.decision import has_run
 from conclave.refuting.timed.timed_runs import TIMED_RUNS
+from conclave.verdicts.decision import has_run
 from tests.generation.examples import batches
 from tests.stand_ins.comparing import Case, proofs_by, verdicts_by
 from tests.stand_ins.formulas import formula

@@ -6,9 +6,9 @@ from functools import partial
 import pytest
 
 from conclave.checking.run_engine import run_engine
-from conclave.deciding.sizes.saturation import SATURATED_GAPS, WITHIN_BOUND
 from conclave.language.data.lifted_bounds import is_saturated
 from conclave.language.data.sizes import own_int_sizes
+from conclave.questions.sizes.saturation import SATURATED_GAPS, WITHIN_BOUND
 from conclave.semantics.results.cutoffs import CutoffKind
 from tests.generation.examples import batches
 from tests.stand_ins.comparing import Case, named_limit, proofs_by

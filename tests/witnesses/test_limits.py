@@ -5,13 +5,13 @@ from dataclasses import replace
 import pytest
 
 from conclave import Clocks, Election, Network, Param, Range, Var, check, invariant, receive, rule, timeout, when
-from conclave.deciding.decision import decide
-from conclave.deciding.evidence import BoundedBy, Carries, ForAnyStall, RelatedAnswer, Widened
 from conclave.semantics.results.covering import covers, is_lifted, shared_cutoffs
 from conclave.semantics.results.cutoffs import Cutoff, CutoffKind
 from conclave.semantics.results.limits import WITHOUT_FULL_LINKS, WITHOUT_MODEL_ERRORS, Limit, LimitKind
 from conclave.semantics.results.scope_text import Extent, Method
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
+from conclave.verdicts.decision import decide
+from conclave.verdicts.evidence import BoundedBy, Carries, ForAnyStall, RelatedAnswer, Widened
 
 pytestmark = pytest.mark.soundness
 

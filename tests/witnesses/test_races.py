@@ -17,7 +17,7 @@ from conclave import (
 from conclave.base.thresholds import LOW_THRESHOLDS
 from conclave.checking.adapters.explorer.zones import stages
 from conclave.checking.adapters.explorer.zones.stages import StagedCheck
-from conclave.deciding.asking.ahead import JobsAhead
+from conclave.questions.ahead import JobsAhead
 from conclave.semantics.requests.request import Request
 from tests.witnesses.marks import marks
 from tests.witnesses.models import Broadcast

@@ -23,10 +23,10 @@ from conclave import (
     within,
 )
 from conclave.checking.settings import scope
-from conclave.deciding.cutoffs import with_cutoffs
-from conclave.deciding.decision import decide
-from conclave.deciding.evidence import Carries, LookedBeyond, OfStandIn, RelatedAnswer, Relation, StandIn
 from conclave.semantics.results.cutoffs import CutoffKind
+from conclave.verdicts.cutoffs import with_cutoffs
+from conclave.verdicts.decision import decide
+from conclave.verdicts.evidence import Carries, LookedBeyond, OfStandIn, RelatedAnswer, Relation, StandIn
 from tests.witnesses.marks import marks
 
 pytestmark = pytest.mark.soundness

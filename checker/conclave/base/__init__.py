@@ -6,7 +6,7 @@ Start with ``errors.py`` and ``deadline.py``, which are used everywhere.
   own (``worker.py``), or, if it soon ends by itself, in a thread that is left behind (``waiting.py``).
 * ``interrupts.py`` delivers a signal again if Python or a library has dropped the exception of its handler.
 * ``extras.py`` keeps hints and explanations from costing a verdict, by a bug or by their time.
-* ``work.py`` counts work, for budgets that end at the same point on every machine.
+* ``work.py`` counts work, so that each of the ``budgets.py`` ends at the same point on every machine.
 * A fork waits for the other threads: their tasks start in ``waiting.py``, and a ``Worker`` forks only when none is
   left. CaDiCaL, cvc5 and LLVM's optimizers run in a ``FreshWorker``, a new interpreter without the memory of a search.
   Only the optimizer of the kernels outlives the command, to fill the cache. Nothing outlives a call of the API.

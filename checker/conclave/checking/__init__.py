@@ -6,11 +6,11 @@ Start with ``plan.py``, which lists the questions of a check, and ``agenda/table
 1. ``refuting/first_runs/`` takes random runs, which find most bugs and the first sizes. If they refute all that is
    asked, the check ends here.
 2. ``dispatch.py`` puts the user's question to an engine (``engine.py``, ``adapters/``), and ``sizing.py`` repeats it
-   until the sizes suffice. ``verdicts/`` words its findings, and ``quantitative/`` adds bounds and probabilities.
+   until the sizes suffice. ``answers/`` words its findings, and ``quantitative/`` adds bounds and probabilities.
    ``tick_features.py`` tells an *unknown* why not by zones.
    If the answer takes long, ``agenda/`` first asks the easier scopes in ``scopes/``, and gives turns to attempts.
 3. The questions in ``further/`` and ``beyond/`` search variants of the model, and yield evidence.
-4. ``deciding/decision.py`` turns the answer and the evidence into verdicts. After a ◐, ``scopes/`` repeats all this
+4. ``verdicts/decision.py`` turns the answer and the evidence into verdicts. After a ◐, ``scopes/`` repeats all this
    with wider limits. ``race_limit.py`` finds out whether races limit a proof, and ``settled_start.py`` says which
    checks can begin at a settled cluster, which limits all their proofs.
 
@@ -24,10 +24,10 @@ If clocks drift, ``drift/`` takes several copies of the model through steps 2 to
 ``isolated_failover.py`` measures the time without a working leader while a fault isolates a node.
 ``verify_certificate.py`` checks a stored proof.
 
-An attempt has a share of the work. All else that nobody has asked for has a limit in ``deciding/budgets.py``.
+An attempt has a share of the work. All else that nobody has asked for has a limit in ``base/budgets.py``.
 Give a new search ``max_states``, or run it within ``spending`` (``base/work.py``).
 Either ends it at the same state on every machine, and with any number of threads.
-An allowance also has a backstop by the clock, and ``deciding/asking/backstops.py`` adds a note if that is reached.
+An allowance also has a backstop by the clock, and ``questions/backstops.py`` adds a note if that is reached.
 A ◐ that such a search could have changed is then *unknown*.
 
 With a time limit, a slow machine may say *unknown* where a fast one has a verdict, and the time decides which reports

@@ -43,7 +43,7 @@ def check_with_open_sizes(request: Request, name: str) -> Run:
 
 def search_with_sizes(request: Request, name: str) -> Run:
     """Repeat an engine's ``check`` until the open sizes suffice."""
-    from conclave.deciding.sizes.unrolling import unsized_loops
+    from conclave.questions.sizes.unrolling import unsized_loops
 
     has_loops = loop_sizes(request.model) or (name in (EXPLORER, POR) and unsized_loops(request.model))
     if not open_sizes(request.model) and not has_loops:

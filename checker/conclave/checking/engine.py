@@ -13,7 +13,6 @@ from importlib.util import find_spec
 from pkgutil import iter_modules
 from typing import Any, ClassVar
 
-from conclave.deciding.asking.log import logged_search
 from conclave.language.formulas.formula import Formula
 from conclave.language.model import Model
 from conclave.language.parameter_text import shown_parameters
@@ -21,6 +20,7 @@ from conclave.semantics.requests.request import Option, Request
 from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.notes import TimeNote, time_note
 from conclave.semantics.results.verdict import Run, Verdict
+from conclave.workers.log import logged_search
 
 
 @dataclass(frozen=True)

@@ -6,14 +6,12 @@ That is the failover time of a copy, in a check of its own. It comes after the v
 from dataclasses import replace
 from typing import Any
 
+from conclave.base import budgets
 from conclave.base.deadline import Cause, Deadline, GaveUp
 from conclave.base.errors import ConclaveError
 from conclave.base.exact import Time
 from conclave.base.work import Allowance, spending
 from conclave.checking.run_engine import run_engine
-from conclave.deciding import budgets
-from conclave.deciding.asking.log import asking
-from conclave.deciding.questions import has_default_stall, longest_stall, with_longer_stall
 from conclave.language.coordination import Coordination
 from conclave.language.election import has_leaders
 from conclave.language.faults.party_cuts import PARTY_CUTS
@@ -26,6 +24,7 @@ from conclave.language.timeouts.parameters import LEADER_WITHIN, SLOW_LINKS
 from conclave.language.timeouts.suspend_parameters import given_length, suspends_of
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import ticks_of
+from conclave.semantics.requests.questions import has_default_stall, longest_stall, with_longer_stall
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.outage import TIME_LIMIT, Failover, IsolatedFailover
@@ -33,6 +32,7 @@ from conclave.semantics.results.verdict import Outcome, Run, Verdict
 from conclave.semantics.traces.replay import ReplayError
 from conclave.semantics.traces.starved_timeouts import NO_STARVED_TIMEOUT
 from conclave.semantics.traces.trace import Trace
+from conclave.workers.log import asking
 
 _LEFT_OUT = {SLOW_LINKS: "stall", "hangs": "hang", "wrong_suspicions": "wrong suspicion"}
 """The other temporary faults. The time would be as long as they last."""

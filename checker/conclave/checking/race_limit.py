@@ -1,16 +1,16 @@
 """What a bound on races means for a check. All searches of zones keep to it, and each proof names it."""
 
 from conclave.base.errors import UsageError
-from conclave.deciding.evidence import Carries, Relation, StandIn
-from conclave.deciding.time_method import method_on_one_machine
 from conclave.language.model import Model
 from conclave.language.timeouts.parameters import SLOW_LINKS
 from conclave.language.timeouts.timing import timing_of
+from conclave.questions.time_method import method_on_one_machine
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import AUTO, EXPLORER
 from conclave.semantics.results.limits import LimitKind, describe_bounds
 from conclave.semantics.results.verdict import Run
 from conclave.semantics.results.weaker import Trial, TrialKind
+from conclave.verdicts.evidence import Carries, Relation, StandIn
 
 
 def _omits_no_race(found: Run) -> bool:

@@ -26,21 +26,17 @@ from conclave.checking.agenda.agenda import Agenda
 from conclave.checking.dispatch import dispatch
 from conclave.checking.engine import engines
 from conclave.checking.plan import follow_plan, with_stale_leader
-from conclave.deciding.asking.backstops import with_notes_on
-from conclave.deciding.asking.follow_up import Ask
-from conclave.deciding.asking.ledger import Ledger
-from conclave.deciding.asking.log import note_marks
-from conclave.deciding.asking.runner import Runner
-from conclave.deciding.asking.search import FoldedSearch
-from conclave.deciding.asking.unknown import all_unknown, with_true_ending
-from conclave.deciding.decision import decide
-from conclave.deciding.evidence import only_runs
-from conclave.deciding.time_method import Drift, Fallback, method_of_timed_runs, time_method
 from conclave.language.classes.bytecode import is_user_class
 from conclave.language.diagnostics.warnings import sorted_warnings, warnings_of
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.timeouts.parameters import SLOW_LINKS
 from conclave.language.timeouts.timing import timing_of
+from conclave.questions.backstops import with_notes_on
+from conclave.questions.follow_up import Ask
+from conclave.questions.ledger import Ledger
+from conclave.questions.search import FoldedSearch
+from conclave.questions.time_method import Drift, Fallback, method_of_timed_runs, time_method
+from conclave.questions.unknown import all_unknown, with_true_ending
 from conclave.refuting.first_runs.first_runs import take_first_runs
 from conclave.semantics.compiler.prepared import storing
 from conclave.semantics.interpreter.subject import Traits
@@ -49,6 +45,10 @@ from conclave.semantics.results.election_properties import listed_claims
 from conclave.semantics.results.engine_names import AUTO, EVERY_N, EXPLORER, POR, SIMULATE
 from conclave.semantics.results.verdict import ALL_DECIDED, Run
 from conclave.semantics.traces.trace_text import join_with_or
+from conclave.verdicts.decision import decide
+from conclave.verdicts.evidence import only_runs
+from conclave.workers.log import note_marks
+from conclave.workers.runner import Runner
 
 _OF_ONE_SCOPE = ("count_messages", "certificate", "chances", "checkpoint")
 """The options whose files and figures are about the first search of a check."""
@@ -70,7 +70,7 @@ def run_engine(request: Request, name: str = EXPLORER) -> Run:
         request = with_zones_for_races(request, name)
     request = _allow_reductions(request, name)
     if timing_of(request.model).has_durations:
-        from conclave.deciding.tie_tick import with_tick_for_ties
+        from conclave.questions.tie_tick import with_tick_for_ties
 
         request = with_tick_for_ties(request, name)
     if request.options.get("checkpoint"):
@@ -79,7 +79,7 @@ def run_engine(request: Request, name: str = EXPLORER) -> Run:
         with storing():
             return check_with_checkpoint(request, name, _check_with_runner)
     if certificate := request.options.get("certificate"):
-        from conclave.checking.verdicts.certificates import without_unwritten_certificate
+        from conclave.checking.answers.certificates import without_unwritten_certificate
 
         with deferring_failures():
             return without_unwritten_certificate(_check_with_runner(request, name), Path(certificate))

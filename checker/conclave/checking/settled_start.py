@@ -5,15 +5,15 @@ Each search finds that cluster for itself (``engines/zones/settled.py``), and ea
 
 from conclave.base.errors import UsageError
 from conclave.base.exact import exact
-from conclave.deciding.questions import with_finer_tick
-from conclave.deciding.time_method import Drift, time_method
 from conclave.language.data.variant import variant_of
 from conclave.language.election import has_leaders
 from conclave.language.faults.skew import skew_of
 from conclave.language.timeouts.parameters import AUTOMATIC, RESOLUTION
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import has_fine_ticks, has_phases
+from conclave.questions.time_method import Drift, time_method
 from conclave.semantics.interpreter.subject import Traits
+from conclave.semantics.requests.questions import with_finer_tick
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import AUTO, EXPLORER
 

@@ -2,7 +2,7 @@
 
 A search without overflow gives the same verdicts and counts as every larger size would. A search with an overflow
 decides only the violations that it has found. If an ``int`` grows forever, the explorer saturates it
-(``deciding/sizes/saturation.py``), or else gives it a bound. One that ends too late for a search gets a bound, too.
+(``questions/sizes/saturation.py``), or else gives it a bound. One that ends too late for a search gets a bound, too.
 
 For example, ``net = Network(Election.Node, carries=None)`` has no ``capacity=``, so its size is *open*. The first
 search guesses 8 messages, say. If a step sends a ninth, it fails with an ``Overflow``, and the next search has room for
@@ -16,20 +16,12 @@ from contextlib import suppress
 from dataclasses import replace
 from math import log2, perm
 
+from conclave.base import budgets
 from conclave.base.deadline import Cause, Deadline, GaveUp, Interrupted, OutOfTime, interruptible
 from conclave.base.errors import ModelMistake
 from conclave.base.stopwatch import AUDIT, COMPILATION, REDUCTIONS, WAITING, seconds_in
 from conclave.base.work import is_metered
 from conclave.checking.engine import call_engine
-from conclave.deciding import budgets
-from conclave.deciding.asking.abandoning import Abandonable
-from conclave.deciding.asking.ledger import report_finding
-from conclave.deciding.asking.unknown import all_unknown, stop_with_remedy
-from conclave.deciding.questions import has_default_stall
-from conclave.deciding.sizes.affordable import MAX_CAPACITY, affordable, affordable_states, is_too_deep, is_unaffordable
-from conclave.deciding.sizes.inherited_sizes import with_inherited_gaps, with_inherited_sizes
-from conclave.deciding.sizes.unrolling import reject_open_iteration, with_longer_loops, with_room_for_loops
-from conclave.deciding.time_method import time_method
 from conclave.language.data.lifted_bounds import (
     FIRST_BOUND,
     chosen_bounds,
@@ -59,6 +51,18 @@ from conclave.language.model import Model
 from conclave.language.network import Order, fifo_networks
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.timeouts.timing import timing_of
+from conclave.questions.ledger import report_finding
+from conclave.questions.sizes.affordable import (
+    MAX_CAPACITY,
+    affordable,
+    affordable_states,
+    is_too_deep,
+    is_unaffordable,
+)
+from conclave.questions.sizes.inherited_sizes import with_inherited_gaps, with_inherited_sizes
+from conclave.questions.sizes.unrolling import reject_open_iteration, with_longer_loops, with_room_for_loops
+from conclave.questions.time_method import time_method
+from conclave.questions.unknown import all_unknown, stop_with_remedy
 from conclave.refuting.growth.pumping import (
     LARGE_INT,
     MAX_VALUE,
@@ -78,11 +82,13 @@ from conclave.refuting.growth.sampling import (
 from conclave.semantics.compiler.tabulation import WITHOUT_DIVISION
 from conclave.semantics.interpreter.rebinder import Rebinder
 from conclave.semantics.interpreter.subject import Traits
+from conclave.semantics.requests.questions import has_default_stall
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import BDD, EXPLORER, POR, SIMULATE
 from conclave.semantics.results.reasons import with_remedies
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
 from conclave.semantics.traces.trace import Trace
+from conclave.workers.abandoning import Abandonable
 
 _PROBE_ROUNDS = 2
 """How often the sizes are enlarged for such a search. Each round costs a slower compilation."""
@@ -405,7 +411,7 @@ class _SizeSearch:
 
     def _growth_beside_gaps(self, trace: Trace, overflow: Overflow, growth: PumpingResult) -> PumpingResult:
         """Leave out the growth of the saturated numbers. Raise ``CannotSaturate`` if another one needs a bound."""
-        from conclave.deciding.sizes.saturation import CannotSaturate
+        from conclave.questions.sizes.saturation import CannotSaturate
 
         needed = {name: size for name, size in growth.needed.items() if name != INT_SIZE}
         if overflow.size.keyword:
@@ -487,7 +493,7 @@ class _SizeSearch:
 
     def _search_saturated(self, model: Model) -> Run | None:
         """The violations that are known have the shorter runs."""
-        from conclave.deciding.sizes.saturation import CannotSaturate, check_saturated
+        from conclave.questions.sizes.saturation import CannotSaturate, check_saturated
 
         def sized(request: Request, call: Callable[[Request], Run] | None) -> Run:
             return _SizeSearch(request, EXPLORER, call=call).check()
@@ -524,12 +530,12 @@ class _SizeSearch:
         """With headroom for an exponent, ``term += 2 ** tries`` may take steps that are too large for saturation."""
         if not overflowed.is_own_int:
             return (ModelMistake,)
-        from conclave.deciding.sizes.saturation import CannotSaturate
+        from conclave.questions.sizes.saturation import CannotSaturate
 
         return ModelMistake, CannotSaturate
 
     def _separate_sizes(self, model: Model, overflowed: Size) -> dict[str, int]:
-        from conclave.deciding.sizes.growing_numbers import separate_sizes
+        from conclave.questions.sizes.growing_numbers import separate_sizes
 
         is_wanted = overflowed.name == INT_SIZE and self._ends_growth
         return separate_sizes(self._request.about(model)) if is_wanted else {}
@@ -690,7 +696,7 @@ def _seems_to_grow(request: Request, trace: Trace, overflow: Overflow) -> bool:
 
 def _passes_constants(request: Request, model: Model, needed: int) -> bool:
     """Return whether a number that needs this size has passed the constants of a class. If not, it may end at one."""
-    from conclave.deciding.sizes.growing_numbers import growing_numbers
+    from conclave.questions.sizes.growing_numbers import growing_numbers
 
     numbers = growing_numbers(request.about(with_gap_limit(model, 1)))
     return numbers is not None and any(one.anchor + one.increase < needed - 1 for one in numbers.classes)
@@ -708,7 +714,7 @@ def _outgrows_constants(request: Request, trace: Trace, overflow: Overflow, grow
     may_go_on = time_method(request).is_by_zones if climb is None else (climb.end or 0) <= risen.get(climb.slot, 0)
     if not may_go_on:
         return False
-    from conclave.deciding.sizes.growing_numbers import growing_numbers
+    from conclave.questions.sizes.growing_numbers import growing_numbers
 
     numbers = growing_numbers(request.about(with_gap_limit(trace.model, 1)))
     classes = [] if numbers is None else numbers.classes

@@ -4,12 +4,12 @@ from collections.abc import Iterable
 
 from conclave.base.deadline import Cause
 from conclave.base.text import Text
-from conclave.deciding.decision import decide
-from conclave.deciding.evidence import Weaker
-from conclave.deciding.time_method import TickFeature
 from conclave.language.timeouts.timing import timing_of
+from conclave.questions.time_method import TickFeature
 from conclave.semantics.results.reasons import detail
 from conclave.semantics.results.verdict import Run
+from conclave.verdicts.decision import decide
+from conclave.verdicts.evidence import Weaker
 
 
 def with_tick_features(result: Run, features: Iterable[TickFeature]) -> Run:

@@ -9,14 +9,14 @@ from dataclasses import replace
 
 from conclave.base.errors import UsageError
 from conclave.base.ray_cluster import require_cluster
-from conclave.deciding.asking.cluster import ClusterWorkers
-from conclave.deciding.asking.runner import Runner
-from conclave.deciding.asking.unknown import ran_out_of_memory
-from conclave.deciding.decision import decide
-from conclave.deciding.time_method import time_method
+from conclave.questions.time_method import time_method
+from conclave.questions.unknown import ran_out_of_memory
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome, Run
+from conclave.verdicts.decision import decide
+from conclave.workers.cluster import ClusterWorkers
+from conclave.workers.runner import Runner
 
 
 def check_with_cluster(request: Request, check: Callable[[Request], Run], runner: Runner) -> Run:

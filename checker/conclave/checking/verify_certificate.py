@@ -20,17 +20,15 @@ from conclave.checking.adapters.bdd.engine import require_bdd_library
 from conclave.checking.adapters.every_n.model_errors import find_failed_assertion
 from conclave.checking.adapters.symbolic.lemma_verdicts import check_lemma_certificate
 from conclave.checking.adapters.symbolic.zone_proofs import check_zone_certificate
+from conclave.checking.answers.certificates import SIZE_PREFIX
 from conclave.checking.dispatch import dispatch
+from conclave.checking.further.assumed_timing import timing_assumptions
 from conclave.checking.further.starvation import (
     NONE_STARVES,
     is_unfinished,
     search_starvation,
     shows_starvation,
 )
-from conclave.checking.verdicts.certificates import SIZE_PREFIX
-from conclave.deciding.asking.unknown import starved
-from conclave.deciding.timing.assumptions import timing_assumptions
-from conclave.deciding.timing.urgency import assumed_urgency
 from conclave.engines.bdd.proof import TITLE as DIAGRAMS
 from conclave.engines.every_n.certificate import FORM_2_TITLE, TERMINATION_TITLE, TITLE
 from conclave.engines.every_n.prover import InvariantProver
@@ -58,6 +56,7 @@ from conclave.language.timeouts.budget import budget_of
 from conclave.language.timeouts.rates import drift_rate_of
 from conclave.language.timeouts.timing import timing_of
 from conclave.loading.find_model import find_model
+from conclave.questions.unknown import starved
 from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.requests.property_selection import select_properties
 from conclave.semantics.requests.request import Request
@@ -67,6 +66,7 @@ from conclave.semantics.results.election_properties import superseded_properties
 from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.limits import Limit, LimitKind, describe_bounds
 from conclave.semantics.results.verdict import Outcome
+from conclave.verdicts.timing.urgency import assumed_urgency
 
 _FEW_STATES = 200_000
 """Limit of the search for a violation that a weaker property allows."""

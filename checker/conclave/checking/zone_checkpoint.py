@@ -17,15 +17,15 @@ import numpy as np
 from conclave.base.deadline import Cause, Deadline, uninterrupted
 from conclave.checking.engine import engines
 from conclave.checking.tick_features import with_tick_features
-from conclave.deciding.asking.abandoning import Abandonable
-from conclave.deciding.asking.follow_up import Ask
-from conclave.deciding.time_method import CHECKPOINT_OPTIONS, TickFeature, method_on_one_machine
 from conclave.engines.liveness.graph.csr import Int64Array
 from conclave.engines.search.disk.checkpoint import HAS_ZONES, Checkpoint, Identity, read_identity
 from conclave.engines.search.disk.files import RowFile
 from conclave.engines.zones.snapshots import FORMAT, FORMAT_KEY, format_of
+from conclave.questions.follow_up import Ask
+from conclave.questions.time_method import CHECKPOINT_OPTIONS, TickFeature, method_on_one_machine
 from conclave.semantics.requests.request import CHECKPOINT_SECONDS, Request
 from conclave.semantics.results.verdict import Run
+from conclave.workers.abandoning import Abandonable
 
 Snapshot = dict[str, Any]
 """An entry of the manifest. Its key "files" names the file of each array, and "work" says how far the search was."""

@@ -121,16 +121,16 @@ def check(
     from conclave.checking.sizing import suggest_sizes
     from conclave.command.plain_results import with_plain_strings
     from conclave.command.reports import notebook  # noqa: F401  # registers the notebook display
-    from conclave.deciding.asking.extras import with_extra
-    from conclave.deciding.asking.runner import Runner
     from conclave.diagnosing.hints.idle_parameters import with_idle_parameters
     from conclave.explaining.deposals import with_deposals
     from conclave.explaining.shrinking.simplification import simplify_traces
     from conclave.language.diagnostics.warnings import emit_warnings
+    from conclave.questions.extras import with_extra
     from conclave.semantics.native.kernels.load_kernels import load_kernels
     from conclave.semantics.requests.memory_limit import default_memory, parse_memory
     from conclave.semantics.requests.request import Request
     from conclave.semantics.results.verdict import DETAILS, Counterexample, Counterexamples, Run, Verdict
+    from conclave.workers.runner import Runner
 
     deadline = Deadline(seconds)
     if deadline.seconds is not None:
@@ -504,12 +504,12 @@ def explore(
     from conclave.base.deadline import Deadline
     from conclave.checking.sizing import fit_sizes
     from conclave.command.reports.standalone.standalone_page import standalone_page
-    from conclave.deciding.asking.memory_guard import within_memory
     from conclave.language.timeouts.competition import competing_timing
     from conclave.semantics.compiler.compile import compile_model
     from conclave.semantics.compiler.size_limits import require_compilable
     from conclave.semantics.interpreter.subject import Traits
     from conclave.semantics.requests.memory_limit import default_memory, parse_memory
+    from conclave.workers.memory_guard import within_memory
 
     name, cls = _resolve_model(model)
     parameters = {key: value for key, value in asked.items() if key in cls.declared_parameters}

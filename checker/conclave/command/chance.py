@@ -112,12 +112,12 @@ def _run_table(args: argparse.Namespace, grids: Sequence[Grid]) -> int:
 def _compute(args: argparse.Namespace, name: str, assignments: Sequence[str]) -> tuple[Request, Run]:
     from conclave.checking.run_engine import run_engine
     from conclave.command.progress import load_kernels, progress_display
-    from conclave.deciding.questions import first_question
     from conclave.language.parameter_text import instantiate, parse_parameters
     from conclave.language.properties import NO_MODEL_ERROR
     from conclave.language.timers import refuse_instants
     from conclave.loading.find_model import find_model
     from conclave.semantics.requests.memory_limit import default_memory, parse_memory
+    from conclave.semantics.requests.questions import first_question
     from conclave.semantics.requests.request import Request
 
     deadline = Deadline(args.seconds)

@@ -46,7 +46,6 @@ def run(args: argparse.Namespace) -> int:
     from conclave.command.progress import showing_activity
     from conclave.command.reports.live.server import serve
     from conclave.command.reports.live.session import ExplorerSession
-    from conclave.deciding.questions import first_question
     from conclave.explaining.shrinking.simplification import simplify_traces
     from conclave.language.parameter_text import instantiate, parse_parameters, title_of
     from conclave.loading.find_model import find_model
@@ -54,6 +53,7 @@ def run(args: argparse.Namespace) -> int:
     from conclave.semantics.interpreter.rebinder import Rebinder
     from conclave.semantics.interpreter.subject import Traits
     from conclave.semantics.requests.memory_limit import parse_memory
+    from conclave.semantics.requests.questions import first_question
     from conclave.semantics.requests.request import Request
     from conclave.semantics.results.election_properties import unclaimed_properties
     from conclave.semantics.results.model_properties import state_properties

@@ -87,12 +87,12 @@ def _require_unedited(path: Path) -> None:
 def checked_export(model: Model, name: str, properties: Sequence[str], seconds: float | None) -> tuple[Run, Export]:
     """Search the very states that TLC will: single ticks, no reductions, and nothing beyond the bounds."""
     from conclave.checking.run_engine import run_engine
-    from conclave.deciding.questions import first_question
     from conclave.engines.tla.module import export
     from conclave.language.properties import NO_MODEL_ERROR
     from conclave.language.timeouts.timing import timing_of
     from conclave.language.timers import refuse_instants
     from conclave.semantics.interpreter.subject import Traits
+    from conclave.semantics.requests.questions import first_question
     from conclave.semantics.requests.request import Request
 
     if not Traits.of(model).has_editable_rules:

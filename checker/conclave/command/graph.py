@@ -39,8 +39,6 @@ def run(args: argparse.Namespace) -> int:
     )
     from conclave.command.reports.graphs.svg import small_graph_svg
     from conclave.command.write_reports import check_target, write_file
-    from conclave.deciding.asking.memory_guard import within_memory
-    from conclave.deciding.questions import first_question
     from conclave.language.model import State
     from conclave.language.parameter_text import instantiate, parse_parameters, title_of
     from conclave.language.timeouts.waits import without_fine_ticks
@@ -50,6 +48,8 @@ def run(args: argparse.Namespace) -> int:
     from conclave.semantics.compiler.size_limits import require_compilable
     from conclave.semantics.interpreter.rebinder import Rebinder
     from conclave.semantics.requests.memory_limit import default_memory, parse_memory
+    from conclave.semantics.requests.questions import first_question
+    from conclave.workers.memory_guard import within_memory
 
     deadline = Deadline(args.seconds)
     suffix = Path(args.output).suffix

@@ -20,7 +20,7 @@ from conclave.base.deadline import REPORT_SECONDS, check_deadlines, deferring_fi
 from conclave.base.numerals import format_count, plural
 from conclave.base.work import unmetered
 from conclave.command.choose_variables import with_choice
-from conclave.deciding.asking.simplest import is_timed_run, keeps_its_length, supersedes
+from conclave.questions.simplest import is_timed_run, keeps_its_length, supersedes
 from conclave.semantics.requests.progress import Progress, ProgressCallback
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 from conclave.semantics.traces.variable_choice import ALL_VARIABLES, VariableChoice

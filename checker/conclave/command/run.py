@@ -47,9 +47,6 @@ from conclave.command.write_reports import (
     write_file,
     write_run,
 )
-from conclave.deciding.asking.extras import with_extra, with_overtime
-from conclave.deciding.asking.log import PlanEntry, recording
-from conclave.deciding.asking.simplest import is_timed_run
 from conclave.explaining.expression_limits import ExpressionLimits, expression_limits, limiting_expressions
 from conclave.language.classes.marks import MEASURE, marked_names
 from conclave.language.formulas.formula import is_ltl
@@ -60,6 +57,8 @@ from conclave.language.properties import NO_MODEL_ERROR, Scope
 from conclave.language.timeouts.parameters import start_window
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import has_drifting_timers
+from conclave.questions.extras import with_extra, with_overtime
+from conclave.questions.simplest import is_timed_run
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.property_selection import select_properties
 from conclave.semantics.requests.request import Option, Request
@@ -69,6 +68,7 @@ from conclave.semantics.results.notes import DetailNote
 from conclave.semantics.results.verdict import UNIQUENESS, Outcome, Run, Verdict
 from conclave.semantics.traces.trace import Trace
 from conclave.semantics.traces.trace_text import join_with_or
+from conclave.workers.log import PlanEntry, recording
 
 if TYPE_CHECKING:
     from conclave.command.ask_why import Replies
@@ -220,11 +220,11 @@ def _check_and_print(
     """Load the model, check it, complete the result, and write it out. Return the exit status."""
     from conclave.base.cache import last_run_path
     from conclave.command.progress import load_kernels, progress_display
-    from conclave.deciding.asking.runner import Runner
     from conclave.language.parameter_text import instantiate, parse_parameters
     from conclave.loading.find_model import find_model, violated_by_mistake
     from conclave.refuting.first_runs.acceptance import Acceptance
     from conclave.semantics.requests.memory_limit import default_memory, parse_memory
+    from conclave.workers.runner import Runner
 
     deadline = Deadline(args.seconds)
     check_targets(args)

@@ -1,9 +1,9 @@
 """Prints probabilities and expected costs."""
 
 from conclave.base.numerals import in_units
+from conclave.checking.further.assumed_timing import notes_on_first_budget
 from conclave.command.reports.text import format_count, probability_rows, trace_text
 from conclave.command.terminal import terminal_width
-from conclave.deciding.timing.assumptions import notes_on_first_budget
 from conclave.semantics.results.covering import shared_cutoffs
 from conclave.semantics.results.election_properties import unclaimed_properties
 from conclave.semantics.results.probabilistic_results import DEFAULT_GOAL, Chances, Distribution, format_percent

@@ -3,8 +3,8 @@
 from collections.abc import Mapping, Sequence
 
 from conclave.base.numerals import plural
-from conclave.deciding.asking.log import PlanEntry, note_marks
 from conclave.semantics.results.verdict import Run
+from conclave.workers.log import PlanEntry, note_marks
 
 _HEADINGS = ("question", "engine", "searched", "time", "", "answer", "with")
 _ALIGNMENTS = "<<>><<<"

@@ -7,12 +7,12 @@ from collections.abc import Iterator, Mapping, Sequence
 
 from conclave.base.stopwatch import WAITING
 from conclave.base.text import parts_of
-from conclave.deciding.asking.log import PlanEntry
 from conclave.language.model import Model
 from conclave.language.timeouts.parameters import SLOW_LINKS
 from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.results.reasons import TimeSpent
 from conclave.semantics.results.verdict import Verdict
+from conclave.workers.log import PlanEntry
 
 _SEARCHES = "searches"
 _WORDS = {"between searches": "the work between searches"}

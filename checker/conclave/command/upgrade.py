@@ -100,9 +100,9 @@ def _releases(names: list[str], old: Sequence[str], new: Sequence[str]) -> list[
 def _check(args: argparse.Namespace, model: Model, name: str, properties: Sequence[str], wider: int) -> Run:
     from conclave.base.deadline import Deadline
     from conclave.checking.run_engine import run_engine
-    from conclave.deciding.asking.runner import Runner
     from conclave.semantics.requests.memory_limit import default_memory, parse_memory
     from conclave.semantics.requests.request import Request
+    from conclave.workers.runner import Runner
 
     memory = parse_memory(args.memory) if args.memory else default_memory()
     names = tuple(properties)

@@ -74,8 +74,8 @@ def with_example(
         return result
     if result.with_traces and not (result.costs or result.textbook):
         return result
-    from conclave.deciding.asking.follow_up import with_grace
     from conclave.explaining.example_runs import find_example
+    from conclave.questions.follow_up import with_grace
 
     example = None
     deadline = with_grace(request.deadline)

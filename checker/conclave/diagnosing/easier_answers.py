@@ -8,12 +8,10 @@ from functools import partial
 
 from conclave.base.exact import Time
 from conclave.base.text import map_parts
-from conclave.deciding.asking.unknown import NO_STALLS, SMALLER
-from conclave.deciding.decision import revise_limits
-from conclave.deciding.evidence import BoundedBy, Tried, Weaker
 from conclave.language.model import Model
 from conclave.language.timeouts.budget import EARLY_TIMEOUTS
 from conclave.language.timeouts.parameters import LONGEST_STALL, SLOW_LINKS
+from conclave.questions.unknown import NO_STALLS, SMALLER
 from conclave.semantics.results.assumptions import AssumptionKind
 from conclave.semantics.results.cutoffs import CutoffKind, describe_cutoffs
 from conclave.semantics.results.election_properties import MAIN_PROPERTIES
@@ -21,6 +19,8 @@ from conclave.semantics.results.reasons import Remedies, detail
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 from conclave.semantics.results.weaker import WeakerAnswer
 from conclave.semantics.traces.trace_text import join_with_and
+from conclave.verdicts.decision import revise_limits
+from conclave.verdicts.evidence import BoundedBy, Tried, Weaker
 
 Changes = dict[str, Time]
 """The parameters that are lower than the user's."""

@@ -1,6 +1,6 @@
 """Explains a result, and advises on it. No proof trusts this layer.
 
-Commands call it once the verdicts stand, as an extra (``deciding/asking/extras.py``), which refuses a stronger verdict.
+Commands call it once the verdicts stand, as an extra (``questions/extras.py``), which refuses a stronger verdict.
 It stands above ``checking/``, since shrinking and advice run whole checks.
 
 Start with ``shrinking/``, which rids a counterexample of needless faults and steps, and prepares it for display.

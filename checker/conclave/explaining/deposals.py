@@ -7,20 +7,19 @@ a crash hides no other cause. All searches share one budget of work, and change 
 from collections.abc import Collection, Iterator
 from dataclasses import replace
 
+from conclave.base import budgets
 from conclave.base.commands import command_line
 from conclave.base.deadline import Deadline, GaveUp
 from conclave.base.errors import ConclaveError
 from conclave.base.work import Allowance, spending
 from conclave.checking.run_engine import run_engine
-from conclave.deciding import budgets
-from conclave.deciding.asking.fault_kinds import kind_of
-from conclave.deciding.asking.log import asking
 from conclave.diagnosing.faults.faults import switched_off
 from conclave.explaining.shrinking.simplification import simplify_traces
 from conclave.language.data.variant import copy_model
 from conclave.language.model import Model, Rule
 from conclave.language.parameter_text import shown_parameters
 from conclave.language.rules import RuleKind
+from conclave.questions.fault_kinds import kind_of
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.election_properties import NO_DEPOSAL, STABILITY
 from conclave.semantics.results.engine_names import EXPLORER, SIMULATE
@@ -28,6 +27,7 @@ from conclave.semantics.results.scope_text import has_budget
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 from conclave.semantics.traces.trace_text import join_with_and
 from conclave.specs.operation import stability
+from conclave.workers.log import asking
 
 _OPTION = ("--property", NO_DEPOSAL.replace(" ", "_"))
 _SHARES = {EXPLORER: 0.5, SIMULATE: 1.0}

@@ -14,13 +14,13 @@ from dataclasses import replace
 from itertools import islice
 from random import Random
 
+from conclave.base import budgets
 from conclave.base.deadline import Deadline, GaveUp, check_deadlines, time_limit, under_deadline
 from conclave.base.errors import ModelFault
 from conclave.base.numerals import plural
 from conclave.base.work import Allowance, spending
 from conclave.checking.quantitative.textbook_count import with_textbook_count
 from conclave.checking.sizing import fit_sizes
-from conclave.deciding import budgets
 from conclave.explaining.discarded_identities import discarded_identity
 from conclave.explaining.lookahead import nearest_goal
 from conclave.explaining.why.continuation import earliest_schedule

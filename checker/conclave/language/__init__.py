@@ -26,7 +26,7 @@ A verdict should not depend on how a model is spelled. Advice may guess from the
 
 * ``election.py``, ``network.py`` and ``faults/fault_bounds.py`` look for the names that it mentions.
 * So do ``classes/declarations.py``, ``timeouts/parameters.py`` and ``faults/skew.py``, to tell which clocks it uses,
-  and ``deciding/time_method.py``, to choose between zones and ticks.
+  and ``questions/time_method.py``, to choose between zones and ticks.
 * ``communication.py`` follows the flow of its values, with ``classes/slicing.py``.
 * ``semantics/interpreter/timer_guards.py`` finds the last guard of a timeout.
 * ``timeouts/durations.py`` reads its numbers for a default limit, which the verdict states.

@@ -9,18 +9,18 @@ from dataclasses import replace
 
 from conclave.base.deadline import Cause
 from conclave.base.errors import InternalError
-from conclave.deciding.asking.search import Check
-from conclave.deciding.evidence import (
-    Carries,
-    Evidence,
-    RelatedAnswer,
-)
 from conclave.language.formulas.formula import is_ctl
+from conclave.questions.search import Check
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EVERY_N
 from conclave.semantics.results.limits import LimitKind
 from conclave.semantics.results.verdict import Outcome, Verdict
+from conclave.verdicts.evidence import (
+    Carries,
+    Evidence,
+    RelatedAnswer,
+)
 
 
 def shared_counterexamples(check: Check) -> Iterator[Evidence]:

@@ -8,21 +8,21 @@ The note rests on a replayed run, and changes no verdict.
 from collections.abc import Iterator
 from contextlib import suppress
 
+from conclave.base import budgets
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.extras import extra
 from conclave.base.work import Allowance, spending
-from conclave.deciding import budgets
-from conclave.deciding.asking.follow_up import Ask, follow_up, with_limits_of
-from conclave.deciding.asking.search import search_or_sample
-from conclave.deciding.evidence import CutShort, Evidence
 from conclave.language.data.variant import copy_model, variant_of
 from conclave.language.election import Election
 from conclave.language.timeouts.parameters import SLOW_LINKS
+from conclave.questions.follow_up import Ask, follow_up, with_limits_of
+from conclave.questions.search import search_or_sample
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.election_properties import NO_STALE_LEADER
 from conclave.semantics.results.model_properties import has_own_property
 from conclave.semantics.results.verdict import UNIQUENESS, Outcome, Run
+from conclave.verdicts.evidence import CutShort, Evidence
 
 STALE_LEADER = "a leader can lead forever beside its successor; to see the run: --property no_stale_leader"
 

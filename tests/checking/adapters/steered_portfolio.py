@@ -11,10 +11,10 @@ from conclave.checking.adapters.auto import portfolio, worker
 from conclave.checking.adapters.auto.policy import PortfolioPolicy
 from conclave.checking.adapters.auto.portfolio import Portfolio
 from conclave.checking.adapters.explorer.engine import ExplorerEngine
-from conclave.deciding.asking.serialization import to_bytes
-from conclave.deciding.asking.unknown import all_unknown
+from conclave.questions.unknown import all_unknown
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
+from conclave.workers.serialization import to_bytes
 
 MUCH = 2 << 30
 """Bytes that leave room for bounded search."""

@@ -16,14 +16,14 @@ from conclave.checking.adapters.auto import worker
 from conclave.checking.adapters.auto.policy import PortfolioPolicy
 from conclave.checking.adapters.auto.portfolio import Portfolio
 from conclave.checking.adapters.explorer.engine import ExplorerEngine
+from conclave.checking.answers import states
+from conclave.checking.answers.states import exploration_result
 from conclave.checking.run_engine import run_engine
-from conclave.checking.verdicts import states
-from conclave.checking.verdicts.states import exploration_result
 from conclave.command.main import main
-from conclave.deciding.asking.unknown import all_unknown
 from conclave.engines.search.exploration import Exploration
 from conclave.models.chang_roberts import ChangRoberts
 from conclave.models.randomized import Randomized
+from conclave.questions.unknown import all_unknown
 from conclave.semantics.compiler import size_limits
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request

@@ -8,8 +8,8 @@ from random import Random
 
 import pytest
 
+from conclave.checking.answers.temporal import decide
 from conclave.checking.run_engine import run_engine
-from conclave.checking.verdicts.temporal import decide
 from conclave.engines.counterexamples.confirm import confirm_lasso
 from conclave.engines.liveness.graph.step_names import matches_step_name
 from conclave.engines.liveness.run_graph import RunGraph

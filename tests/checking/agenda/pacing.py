@@ -6,8 +6,8 @@ from conclave.base.deadline import check_deadlines
 from conclave.base.work import Unit, tally
 from conclave.checking.agenda import table
 from conclave.checking.agenda.table import Attempt
-from conclave.deciding.evidence import THE_MODEL
 from conclave.semantics.requests.progress import Progress
+from conclave.verdicts.evidence import THE_MODEL
 
 _MILLISECOND = Unit("millisecond of a test", 1_000_000)
 

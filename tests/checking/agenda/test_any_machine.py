@@ -6,12 +6,12 @@ import time
 import pytest
 
 from conclave import Election, Network, Param, Range, Var, receive, restart_timer, rule, timeout, when
+from conclave.base import budgets
 from conclave.base.deadline import Deadline
 from conclave.checking.agenda import table
 from conclave.checking.run_engine import run_engine
 from conclave.checking.scopes.report import Report, StandInAnswer
 from conclave.checking.scopes.sequence import EasierScope
-from conclave.deciding import budgets
 from conclave.engines.zones.search import ZoneSearch
 from conclave.language.data.variant import copy_model
 from conclave.models.bully import Bully

@@ -5,22 +5,22 @@ from math import inf
 
 import pytest
 
+from conclave.base import budgets
 from conclave.base.deadline import Cause, Deadline
 from conclave.checking.agenda.agenda import Agenda
 from conclave.checking.agenda.standing import Standing
 from conclave.checking.agenda.table import RANDOM_RUNS
 from conclave.checking.run_engine import run_engine
 from conclave.checking.scopes.report import Report, StandInAnswer
-from conclave.deciding import budgets
-from conclave.deciding.asking.ledger import Ledger
-from conclave.deciding.asking.runner import Runner
-from conclave.deciding.asking.unknown import all_unknown
-from conclave.deciding.evidence import Tried
 from conclave.explaining.advice.advise import advise
+from conclave.questions.ledger import Ledger
+from conclave.questions.unknown import all_unknown
 from conclave.semantics.requests.request import Request
 from conclave.semantics.requests.widening import WIDENING_SECONDS
 from conclave.semantics.results.verdict import Stop
 from conclave.semantics.results.weaker import Trial, TrialKind
+from conclave.verdicts.evidence import Tried
+from conclave.workers.runner import Runner
 from tests.checking.agenda.pacing import only, work
 from tests.checking.scopes.heartbeats import FOLDS
 

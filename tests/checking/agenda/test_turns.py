@@ -10,18 +10,18 @@ from unittest.mock import patch
 import pytest
 
 from conclave import Model, Range, Var, invariant, rule
+from conclave.base import budgets
 from conclave.base.deadline import Deadline, interruptible
 from conclave.checking.agenda.standing import Standing
 from conclave.checking.agenda.table import SMALLER_SCOPES
 from conclave.checking.run_engine import run_engine
 from conclave.checking.scopes.report import Report, StandInAnswer
 from conclave.checking.scopes.until_goal import RUNS_UNTIL_GOAL
-from conclave.deciding import budgets
-from conclave.deciding.asking.ledger import Ledger
-from conclave.deciding.evidence import THE_MODEL
+from conclave.questions.ledger import Ledger
 from conclave.refuting.first_runs.first_runs import FirstRuns
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.cutoffs import Cutoff, CutoffKind
+from conclave.verdicts.evidence import THE_MODEL
 from tests.checking.agenda.pacing import guess, only, work
 from tests.checking.agenda.pacing import work as pace
 from tests.checking.scopes.small_models import Rounds

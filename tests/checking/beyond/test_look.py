@@ -8,11 +8,11 @@ import pytest
 from conclave.base.deadline import OutOfTime
 from conclave.checking.run_engine import run_engine
 from conclave.command.main import main
-from conclave.deciding.asking.serialization import from_bytes, to_bytes
 from conclave.explaining.shrinking.simplification import simplify_traces
 from conclave.refuting.walks import look
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome
+from conclave.workers.serialization import from_bytes, to_bytes
 from tests.checking.beyond.term_drafts import CLIMB, DEFAULTS, DUEL, HEAD
 from tests.random_cases import some
 

@@ -1,8 +1,8 @@
 """What a verdict says if the runs beyond the horizon cannot be taken."""
 
 from conclave import Model, Var, check, invariant, rule, within
+from conclave.base import budgets
 from conclave.base.deadline import OutOfTime
-from conclave.deciding import budgets
 from conclave.refuting.walks import look
 
 

@@ -12,12 +12,12 @@ from conclave.checking.adapters.auto import portfolio, stopping
 from conclave.checking.adapters.auto.account import with_next_step
 from conclave.checking.adapters.auto.policy import PortfolioPolicy
 from conclave.checking.run_engine import run_engine
-from conclave.deciding.asking.unknown import all_unknown
+from conclave.questions.unknown import all_unknown
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome, Stop
 from tests.checking.adapters.steered_portfolio import MUCH, bmc_says, only
-from tests.deciding.timing.elections import Impatient
+from tests.verdicts.timing.elections import Impatient
 
 
 class Heartbeats(Model):

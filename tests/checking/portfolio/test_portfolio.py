@@ -17,12 +17,12 @@ from conclave.checking.adapters.explorer import graph_analysis
 from conclave.checking.run_engine import run_engine
 from conclave.command.as_json import run_as_dict
 from conclave.command.main import main
-from conclave.deciding.asking.unknown import all_unknown
-from conclave.deciding.evidence import Doubt
 from conclave.models.randomized import Randomized
+from conclave.questions.unknown import all_unknown
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome, Stop
+from conclave.verdicts.evidence import Doubt
 from tests.checking.adapters.steered_portfolio import Patient, only
 
 

@@ -9,8 +9,8 @@ import pytest
 
 from conclave.base.deadline import Deadline
 from conclave.checking.adapters.auto.portfolio import Portfolio
+from conclave.checking.answers.credits import credits_of
 from conclave.checking.run_engine import run_engine
-from conclave.checking.verdicts.credits import credits_of
 from conclave.command.show import show_run
 from conclave.loading.find_model import find_model
 from conclave.semantics.requests.progress import Progress

@@ -8,8 +8,8 @@ from conclave.checking.adapters.auto.answers import PortfolioAnswers
 from conclave.checking.adapters.auto.policy import PortfolioPolicy, SearchState
 from conclave.checking.adapters.auto.portfolio import entrants_for
 from conclave.checking.adapters.auto.stopping import ENDLESS_PATIENCE_SECONDS, TOO_MANY_STATES, StopPolicy
-from conclave.deciding.asking.unknown import STOPPED_AT_VIOLATION
 from conclave.models.bully import Bully
+from conclave.questions.unknown import STOPPED_AT_VIOLATION
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
 from tests.fast_clock import FAST, set_clock_speed

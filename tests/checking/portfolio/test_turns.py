@@ -6,12 +6,12 @@ import pytest
 
 from conclave.base.deadline import Deadline
 from conclave.checking.adapters.auto.portfolio import Portfolio
-from conclave.deciding.asking.unknown import all_unknown, out_of_time
 from conclave.engines.audit.by_coverage import audit_search
 from conclave.engines.liveness.run_graph import RunGraph
 from conclave.engines.search import exploration
 from conclave.engines.search.exploration import explore
 from conclave.models.chang_roberts import ChangRoberts
+from conclave.questions.unknown import all_unknown, out_of_time
 from conclave.semantics.requests.request import Request
 
 

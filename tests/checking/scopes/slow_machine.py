@@ -2,17 +2,17 @@
 
 from unittest.mock import patch
 
+from conclave.base import budgets
 from conclave.base.deadline import Cause, interruptible
 from conclave.checking.agenda.table import ATTEMPTS, RANDOM_RUNS
 from conclave.checking.dispatch import dispatch
 from conclave.checking.run_engine import run_engine
-from conclave.deciding import budgets
-from conclave.deciding.asking.runner import Runner
-from conclave.deciding.asking.unknown import SMALLER, all_unknown
-from conclave.deciding.questions import longest_stall
+from conclave.questions.unknown import SMALLER, all_unknown
+from conclave.semantics.requests.questions import longest_stall
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.reasons import with_remedies
 from conclave.semantics.results.verdict import Stop
+from conclave.workers.runner import Runner
 from tests.checking.agenda.pacing import only, work
 
 

@@ -7,15 +7,15 @@ from unittest.mock import patch
 
 import pytest
 
+from conclave.base import budgets
 from conclave.base.deadline import Deadline
 from conclave.checking.run_engine import run_engine
 from conclave.command.show_verdicts import verdicts_text
-from conclave.deciding import budgets
-from conclave.deciding.asking.runner import Runner
-from conclave.deciding.asking.unknown import NO_STALLS, SMALLER
+from conclave.questions.unknown import NO_STALLS, SMALLER
 from conclave.semantics.requests.request import Request
 from conclave.semantics.requests.widening import WIDENING_SECONDS
 from conclave.semantics.results.verdict import Outcome
+from conclave.workers.runner import Runner
 from tests.checking.scopes.heartbeats import DOES_NOT_FOLD, FOLDS, SOURCE
 from tests.checking.scopes.slow_machine import checked
 from tests.editing import edited

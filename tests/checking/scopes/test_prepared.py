@@ -8,8 +8,6 @@ from conclave.checking import sizing
 from conclave.checking.adapters.explorer import obsolete_proof
 from conclave.checking.adapters.explorer.zones import check as zone_check
 from conclave.checking.dispatch import dispatch
-from conclave.deciding.asking.log import recording
-from conclave.deciding.questions import longest_stall, with_longer_stall
 from conclave.engines.search.exploration import compile_for_search
 from conclave.engines.zones import phases
 from conclave.language.data.lifted_bounds import with_gap_limit
@@ -19,7 +17,9 @@ from conclave.language.timeouts.waits import control_copy
 from conclave.semantics.compiler.meter import Meter
 from conclave.semantics.compiler.prepared import Prepared, preparing, storing, varying_cells
 from conclave.semantics.requests.forecast import SearchHistory
+from conclave.semantics.requests.questions import longest_stall, with_longer_stall
 from conclave.semantics.requests.request import Request
+from conclave.workers.log import recording
 
 pytestmark = pytest.mark.soundness
 

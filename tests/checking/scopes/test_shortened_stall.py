@@ -5,10 +5,10 @@ from fractions import Fraction
 import pytest
 
 from conclave.checking.scopes.sequence import EasierScope
-from conclave.deciding.questions import longest_stall, with_finer_tick
 from conclave.language.data.variant import copy_model
 from conclave.language.timeouts.timing import timing_of
 from conclave.models.raft_timed import RaftTimed
+from conclave.semantics.requests.questions import longest_stall, with_finer_tick
 
 pytestmark = pytest.mark.soundness
 

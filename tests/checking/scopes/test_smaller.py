@@ -10,11 +10,11 @@ from conclave.checking.dispatch import dispatch
 from conclave.checking.run_engine import run_engine
 from conclave.command.as_json import verdict_as_dict
 from conclave.command.show_unknown import describe_weaker
-from conclave.deciding.asking.runner import Runner
-from conclave.deciding.asking.unknown import all_unknown
+from conclave.questions.unknown import all_unknown
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome, Stop
+from conclave.workers.runner import Runner
 from tests.checking.scopes.small_models import SLIPS
 from tests.language.own_names import define
 from tests.strict_schema import validate_property

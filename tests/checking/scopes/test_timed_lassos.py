@@ -6,15 +6,14 @@ from unittest.mock import Mock
 
 import pytest
 
+from conclave.base import budgets
 from conclave.base.numerals import plural
 from conclave.checking.agenda.table import RANDOM_RUNS
 from conclave.checking.dispatch import dispatch
 from conclave.checking.run_engine import run_engine
 from conclave.command.as_json import verdict_as_dict
 from conclave.command.show_verdicts import verdicts_text
-from conclave.deciding import budgets
-from conclave.deciding.asking.serialization import from_bytes, to_bytes
-from conclave.deciding.time_method import time_method
+from conclave.questions.time_method import time_method
 from conclave.refuting.first_runs.refuting import refutable_claims
 from conclave.refuting.saved.replaying import replay_saved
 from conclave.refuting.saved.saved_run import save
@@ -23,6 +22,7 @@ from conclave.refuting.timed.timed_runs import TimedRuns
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome, Run
 from conclave.semantics.results.weaker import TrialKind
+from conclave.workers.serialization import from_bytes, to_bytes
 from tests.checking.scopes.heartbeats import FOLDS, SOURCE, STUBBORN
 from tests.checking.scopes.random_runs import found, rules_of
 from tests.checking.scopes.slow_machine import checked

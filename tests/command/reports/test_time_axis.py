@@ -16,9 +16,9 @@ from conclave.command.reports.sequence.text import diagram_text
 from conclave.command.reports.text import trace_text
 from conclave.language.timeouts.waits import ticks_of
 from tests.command.reports.browser import browser
-from tests.deciding.timing.elections import explore, standby
 from tests.language.snippets import load_class
 from tests.random_cases import cases
+from tests.verdicts.timing.elections import explore, standby
 
 HIDDEN = re.compile(r"\b_(beat|take_over|net|slow_links|real_time|node_clock)_")
 

@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 from conclave import Election, Map, Network, Param, check, fault, invariant, receive, timeout, when
-from conclave.deciding import budgets
+from conclave.base import budgets
 
 WATCHED = """
 from conclave import *

@@ -19,9 +19,9 @@ from conclave import (
     timeout,
     when,
 )
+from conclave.base import budgets
 from conclave.checking.isolated_failover import isolated_failover
 from conclave.command.as_json import isolated_failover_as_dict
-from conclave.deciding import budgets
 from conclave.models.client_go import ClientGo
 from conclave.semantics.requests.request import Request
 from tests.diagnosing.faults.renewed_lock import Lock

@@ -174,7 +174,7 @@ HIDDEN_BY = {
 
 @pytest.mark.parametrize(("body", "parameters"), HIDDEN_BY.values(), ids=HIDDEN_BY)
 def test_no_advice_is_given_and_no_worker_starts_if_only_a_weaker_check_would_pass(body, parameters, monkeypatch):
-    monkeypatch.setattr("conclave.deciding.asking.runner.Runner.task", lambda *_: pytest.fail("a trial has started"))
+    monkeypatch.setattr("conclave.workers.runner.Runner.task", lambda *_: pytest.fail("a trial has started"))
     run = explore(body, **parameters)
     assert run.violated and advice_of(run) == []
 

@@ -8,7 +8,7 @@ import pytest
 from hypothesis import given, note
 
 from conclave import check
-from conclave.checking.verdicts.temporal import decide
+from conclave.checking.answers.temporal import decide
 from conclave.engines.liveness.run_graph import RunGraph
 from conclave.engines.probability.mdp import build_mdp
 from conclave.engines.probability.queries import ReachabilityQuery

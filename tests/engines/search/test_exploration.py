@@ -9,8 +9,8 @@ from pathlib import Path
 import pytest
 
 from conclave.base.errors import UsageError
+from conclave.checking.answers.states import exploration_result, stop_reason
 from conclave.checking.run_engine import run_engine
-from conclave.checking.verdicts.states import exploration_result, stop_reason
 from conclave.engines.search.exploration import explore
 from conclave.engines.search.search import SearchStatus
 from conclave.language.model import Model

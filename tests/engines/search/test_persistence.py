@@ -9,8 +9,6 @@ import pytest
 
 from conclave.base.errors import UsageError
 from conclave.checking.run_engine import run_engine
-from conclave.deciding.questions import has_default_stall
-from conclave.deciding.timing.urgency import has_clock
 from conclave.language.model import Model
 from conclave.language.parameter_text import parameters_from_table
 from conclave.language.properties import NO_MODEL_ERROR
@@ -19,8 +17,10 @@ from conclave.language.timers import has_instants
 from conclave.loading.find_model import find_model
 from conclave.models.chang_roberts import ChangRoberts
 from conclave.regression.suites.suite import Configuration, read_suite, suite_files
+from conclave.semantics.requests.questions import has_default_stall
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome, Run
+from conclave.verdicts.timing.urgency import has_clock
 from tests.examples.coin import Counter
 from tests.models.verdicts import refusing_instants
 from tests.random_cases import is_full, some

@@ -5,10 +5,10 @@ from random import Random
 import pytest
 
 from conclave import ANY
-from conclave.deciding.lifted.lifting import lift
 from conclave.engines.tables.layout import Unfit
 from conclave.engines.tables.tables import NodeTables
 from conclave.loading.find_model import find_model
+from conclave.questions.lifted.lifting import lift
 from conclave.refuting.table_runs.observations import Observations
 from conclave.refuting.table_runs.runs import Ending, Simulation
 from conclave.refuting.table_runs.schedules import Schedules

@@ -4,7 +4,7 @@ import pytest
 
 from conclave.checking.adapters.symbolic.delays import check_with_delays
 from conclave.checking.dispatch import dispatch
-from conclave.deciding.time_method import time_method
+from conclave.questions.time_method import time_method
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome
 from tests.durations.cases import case_of

@@ -6,12 +6,12 @@ from random import Random
 import pytest
 
 from conclave.checking.adapters.explorer.zones.check import require_exact_stalls
-from conclave.deciding.time_method import time_method
 from conclave.engines.timed_smt.system import TimedSystem
 from conclave.engines.zones.automaton import Automaton, Kind
 from conclave.engines.zones.undecided import Undecided
 from conclave.language.data.sizes import open_sizes, resized
 from conclave.language.timeouts.waits import control_copy, tick_of
+from conclave.questions.time_method import time_method
 from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.requests.request import Request

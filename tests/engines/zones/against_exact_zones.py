@@ -8,8 +8,6 @@ from conclave.checking.adapters.explorer.zones.ahead import PiecesAhead
 from conclave.checking.adapters.explorer.zones.findings import ZoneFindings
 from conclave.checking.adapters.explorer.zones.hulls import HullFindings
 from conclave.checking.adapters.explorer.zones.temporal import Conditions, compile_questions
-from conclave.deciding.asking.ahead import JobsAhead
-from conclave.deciding.time_method import time_method
 from conclave.engines.search.exploration import compile_for_search
 from conclave.engines.search.restored_runs import FullLink
 from conclave.engines.zones.audit import random_walk
@@ -21,6 +19,8 @@ from conclave.engines.zones.undecided import Undecided
 from conclave.language.data.counters import with_dead_counters_of
 from conclave.language.data.sizes import open_sizes, resized
 from conclave.language.timeouts.waits import control_copy
+from conclave.questions.ahead import JobsAhead
+from conclave.questions.time_method import time_method
 from conclave.semantics.native.compiled import compile_native
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome

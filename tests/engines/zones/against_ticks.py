@@ -7,9 +7,9 @@ from random import Random
 from conclave.base.errors import UsageError
 from conclave.checking.adapters.explorer.zones.check import check_with_zones
 from conclave.checking.dispatch import dispatch
-from conclave.deciding.asking.unknown import all_unknown
-from conclave.deciding.time_method import time_method
 from conclave.loading.find_model import find_model
+from conclave.questions.time_method import time_method
+from conclave.questions.unknown import all_unknown
 from conclave.semantics.requests.forecast import SearchHistory
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Cause, Outcome, Stop

@@ -6,8 +6,7 @@ from conclave.checking.adapters.explorer.zones.ahead import PiecesAhead
 from conclave.checking.adapters.explorer.zones.eager import EagerFindings
 from conclave.checking.adapters.explorer.zones.findings import ZoneFindings
 from conclave.checking.adapters.explorer.zones.temporal import Conditions
-from conclave.checking.verdicts.goals import final_goal
-from conclave.deciding.asking.ahead import JobsAhead
+from conclave.checking.answers.goals import final_goal
 from conclave.engines.search.exploration import compile_for_search
 from conclave.engines.zones.audit import random_walk
 from conclave.engines.zones.automaton import Automaton
@@ -18,6 +17,7 @@ from conclave.engines.zones.symmetry import find_renamings, identity
 from conclave.language.data.counters import with_dead_counters_of
 from conclave.language.data.sizes import open_sizes, resized
 from conclave.language.timeouts.waits import control_copy
+from conclave.questions.ahead import JobsAhead
 from conclave.semantics.native.compiled import compile_native
 from conclave.semantics.requests.request import Request
 

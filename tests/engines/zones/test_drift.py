@@ -23,12 +23,12 @@ from conclave import (
 )
 from conclave.checking.run_engine import run_engine
 from conclave.command.main import main
-from conclave.deciding.time_method import Drift, time_method
 from conclave.errors import UsageError
 from conclave.language.data.variant import ClockSetting, Variant, copy_model
 from conclave.language.timeouts.stretching import fixed_rates
 from conclave.language.timeouts.timing import timing_of
 from conclave.loading.find_model import find_model
+from conclave.questions.time_method import Drift, time_method
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome
 from tests.engines.zones.against_ticks import compare, generated_election, require_answers

@@ -30,9 +30,8 @@ from conclave import (
     timeout,
     when,
 )
+from conclave.base import budgets
 from conclave.checking.adapters.explorer.zones.eager import EagerFindings
-from conclave.deciding import budgets
-from conclave.deciding.asking.ahead import JobsAhead
 from conclave.engines.audit.discrepancy import AuditError
 from conclave.engines.zones.graph import ZoneGraph
 from conclave.engines.zones.locality import Locality
@@ -40,6 +39,7 @@ from conclave.engines.zones.search import Region
 from conclave.engines.zones.undecided import Undecided
 from conclave.models.lamport_timed import LamportTimed
 from conclave.models.ring_timed import RingTimed
+from conclave.questions.ahead import JobsAhead
 from tests.engines.zones.eager_searches import Searches
 
 pytestmark = [pytest.mark.soundness, pytest.mark.filterwarnings("ignore::conclave.errors.ConclaveWarning")]

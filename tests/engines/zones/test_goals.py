@@ -11,8 +11,8 @@ from conclave.base.errors import ModelMistake
 from conclave.base.thresholds import LOW_THRESHOLDS
 from conclave.checking.run_engine import run_engine
 from conclave.checking.scopes.until_goal import answer_of
-from conclave.deciding.time_method import time_method
 from conclave.language.data.variant import copy_model
+from conclave.questions.time_method import time_method
 from conclave.regression.comparing.mutants import mutants_of
 from conclave.semantics.requests.forecast import SearchHistory
 from conclave.semantics.requests.property_selection import existing_properties

@@ -13,10 +13,10 @@ from conclave.base.errors import ModelMistake
 from conclave.base.thresholds import LOW_THRESHOLDS
 from conclave.checking.adapters.explorer.zones.check import check_with_zones
 from conclave.checking.adapters.explorer.zones.temporal import ZoneRuns
-from conclave.deciding.asking.unknown import all_unknown
 from conclave.engines.zones.graph import ZoneGraph
 from conclave.engines.zones.search import Approximation, ZoneSearch, initial_locations
 from conclave.engines.zones.undecided import Undecided
+from conclave.questions.unknown import all_unknown
 from conclave.regression.comparing.mutants import mutants_of
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Stop

@@ -3,8 +3,8 @@
 import pytest
 
 from conclave.checking.dispatch import dispatch
-from conclave.deciding.time_method import time_method
 from conclave.language.data.sizes import open_sizes, resized
+from conclave.questions.time_method import time_method
 from conclave.semantics.requests.request import Request
 from tests.durations.cases import case_of
 from tests.engines.zones import generated_instants, generated_timers

@@ -8,12 +8,12 @@ from conclave import Election, Map, Network, Param, check, receive, timeout, whe
 from conclave.base.thresholds import LOW_THRESHOLDS
 from conclave.checking.run_engine import run_engine
 from conclave.command.as_json import run_as_dict
-from conclave.deciding.asking.log import recording
 from conclave.engines.audit.discrepancy import AuditError
 from conclave.engines.zones.search import ZoneSearch
 from conclave.models.raft_timed import RaftTimed
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome
+from conclave.workers.log import recording
 from tests.engines.zones.timed_models import Pinged
 
 ETCD = {"crashes": 1, "period": 100, "shortest": 1000, "longest": 2000, "latency": 5, "slow_links": 0}

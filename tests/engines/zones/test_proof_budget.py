@@ -5,6 +5,7 @@ from types import SimpleNamespace
 import pytest
 
 from conclave import Election, Map, Network, Param, Range, invariant, receive, timeout, when
+from conclave.base import budgets
 from conclave.base import work as counted_work
 from conclave.base.deadline import Deadline, check_deadlines
 from conclave.base.work import RENAMED_TERM, STORED_ZONE, Tally, recording_backstops, spend, tallying, unmetered
@@ -14,7 +15,6 @@ from conclave.checking.adapters.explorer.zones import check as zone_check
 from conclave.checking.adapters.explorer.zones import proof_budget
 from conclave.checking.adapters.explorer.zones.eager import EagerFindings
 from conclave.checking.dispatch import dispatch
-from conclave.deciding import budgets
 from conclave.engines.confluence import ignored_messages
 from conclave.engines.search.memory import memory_search
 from conclave.engines.search.symmetry.proof import SymmetryProver

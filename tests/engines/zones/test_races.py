@@ -9,15 +9,15 @@ from conclave.base.errors import ModelMistake
 from conclave.checking.adapters.explorer.zones.check import ZoneCheck
 from conclave.checking.adapters.explorer.zones.stages import StagedCheck
 from conclave.checking.race_limit import FEW_RACES
-from conclave.deciding.asking.ahead import JobsAhead
-from conclave.deciding.decision import has_run
-from conclave.deciding.time_method import time_method
 from conclave.engines.zones.undecided import Undecided
 from conclave.language.data.sizes import open_sizes, resized
+from conclave.questions.ahead import JobsAhead
+from conclave.questions.time_method import time_method
 from conclave.regression.comparing.mutants import mutants_of
 from conclave.semantics.requests.forecast import SearchHistory
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome
+from conclave.verdicts.decision import has_run
 from tests.durations.cases import case_of
 from tests.engines.zones.against_ticks import generated_election
 from tests.engines.zones.generated_timers import generated

@@ -20,10 +20,10 @@ from conclave.base.thresholds import LOW_THRESHOLDS
 from conclave.checking.adapters.explorer.zones.check import ZoneCheck
 from conclave.checking.run_engine import run_engine
 from conclave.command.show_plan import reductions_table
-from conclave.deciding.asking.log import recording
 from conclave.engines.zones.resets import reset_cells
 from conclave.engines.zones.undecided import Undecided
 from conclave.semantics.requests.request import Request
+from conclave.workers.log import recording
 
 pytestmark = [pytest.mark.soundness, pytest.mark.filterwarnings("ignore::conclave.errors.ConclaveWarning")]
 

@@ -80,6 +80,6 @@ def test_induction_proves_termination_with_a_long_latency() -> None:
 
 
 def test_liveness_that_gets_no_turn_says_how_to_ask_for_it(monkeypatch) -> None:
-    monkeypatch.setattr("conclave.deciding.budgets.UNNAMED_LIVENESS_WORK", 1e-9)
+    monkeypatch.setattr("conclave.base.budgets.UNNAMED_LIVENESS_WORK", 1e-9)
     verdict = check(Appointed(n=2, latency=21, slow_links=0), engine="induction").verdict("termination")
     assert "--property" in verdict.reason

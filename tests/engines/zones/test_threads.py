@@ -12,7 +12,6 @@ import pytest
 
 from conclave.base.thresholds import LOW_THRESHOLDS
 from conclave.base.waiting import Threads, threads_idle
-from conclave.deciding.time_method import time_method
 from conclave.engines.search.exploration import compile_for_search
 from conclave.engines.zones.automaton import Automaton
 from conclave.engines.zones.graph import ZoneGraph
@@ -22,6 +21,7 @@ from conclave.engines.zones.space import ZoneSpace
 from conclave.engines.zones.symmetry import find_renamings, identity
 from conclave.language.data.sizes import open_sizes, resized
 from conclave.language.timeouts.waits import control_copy
+from conclave.questions.time_method import time_method
 from conclave.semantics.native.compiled import compile_native
 from conclave.semantics.requests.request import Request
 from tests.engines.zones.against_exact_zones import HEARTBEAT

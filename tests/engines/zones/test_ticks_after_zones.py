@@ -5,7 +5,7 @@ import pytest
 from conclave import Election, Param, Timer, rule, temporal, until, when
 from conclave.base.deadline import Cause
 from conclave.checking.adapters.explorer.zones.check import check_with_zones
-from conclave.deciding.asking.unknown import all_unknown
+from conclave.questions.unknown import all_unknown
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Stop
 

@@ -20,7 +20,7 @@ from conclave import (
     when,
 )
 from conclave.checking.dispatch import dispatch
-from conclave.deciding.time_method import time_method
+from conclave.questions.time_method import time_method
 from conclave.refuting.timed.timed_runs import TimedRuns
 from conclave.semantics.requests.forecast import SearchHistory
 from conclave.semantics.requests.request import Request

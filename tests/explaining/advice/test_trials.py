@@ -5,11 +5,11 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from conclave import check
+from conclave.base import budgets
 from conclave.command.main import main
-from conclave.deciding import budgets
-from conclave.deciding.asking.runner import Runner
 from conclave.explaining.advice import advise
 from conclave.explaining.advice.terms import declare_term
+from conclave.workers.runner import Runner
 from tests.diagnosing.hints.flawed_elections import HASTY, HEAD, STALE, STANDBY, TIES, advice_of, explore
 from tests.editing import edited
 from tests.language.snippets import load_class

@@ -9,12 +9,12 @@ from pathlib import Path
 import pytest
 
 from conclave import check
+from conclave.base import budgets
 from conclave.base.deadline import check_deadlines
 from conclave.base.extras import RAISE_BUGS
 from conclave.base.work import INTERPRETED_STEP, spend
 from conclave.command.main import main
 from conclave.command.show import violations_text
-from conclave.deciding import budgets
 from conclave.explaining.shrinking import deciding_lines
 from conclave.explaining.shrinking.simplification import simplify_traces
 from conclave.explaining.why import why_violated

@@ -6,7 +6,7 @@ import pytest
 
 from conclave import Election, Map, Param, Range, Var, check, timeout
 from conclave.base.deadline import Cause, Deadline, OutOfTime, under_deadline
-from conclave.checking.verdicts.states import exploration_result, violation_verdict
+from conclave.checking.answers.states import exploration_result, violation_verdict
 from conclave.engines.search.exploration import explore
 from conclave.explaining.shrinking.simplification import simplify_traces
 from conclave.explaining.timing.sums import Chains

@@ -7,11 +7,11 @@ import pytest
 from conclave import Election, Map, Network, Param, receive, timeout, when, within
 from conclave.base.deadline import Cause
 from conclave.checking.run_engine import run_engine
-from conclave.deciding.asking.unknown import all_unknown
-from conclave.deciding.decision import decide
+from conclave.questions.unknown import all_unknown
 from conclave.refuting.first_runs.first_runs import FirstRuns, take_first_runs
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome, Stop, Verdict
+from conclave.verdicts.decision import decide
 from tests.engines.probability.unlucky_election import Unlucky
 
 Node = Election.Node

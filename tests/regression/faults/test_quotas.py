@@ -3,8 +3,8 @@
 import pytest
 
 from conclave import check_faults
+from conclave.base import budgets
 from conclave.command.main import main
-from conclave.deciding import budgets
 from conclave.regression.faults.quotas import quotas
 from conclave.regression.faults.trial import Job
 from tests.fast_clock import FAST, set_clock_speed

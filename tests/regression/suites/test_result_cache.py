@@ -15,9 +15,9 @@ import pytest
 
 from conclave.base.deadline import Cause, OutOfTime
 from conclave.checking import run_engine
-from conclave.deciding.asking.unknown import all_unknown
 from conclave.language.timeouts.budget import has_unstated_budget
 from conclave.loading import dependencies
+from conclave.questions.unknown import all_unknown
 from conclave.regression.suites import result_cache as earlier
 from conclave.regression.suites.check_suites import SuiteOptions
 from conclave.regression.suites.result import SuiteResult

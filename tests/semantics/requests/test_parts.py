@@ -6,8 +6,8 @@ from dataclasses import fields
 import pytest
 
 from conclave.base.annotations import own_annotations
-from conclave.deciding.asking.follow_up import follow_up
 from conclave.models.bully import Bully
+from conclave.questions.follow_up import follow_up
 from conclave.semantics.requests import parts
 from conclave.semantics.requests.request import Request
 

@@ -5,8 +5,8 @@ import gc
 import pytest
 
 from conclave import Actor, Param, check
-from conclave.deciding.asking.unknown import all_unknown, out_of_time
 from conclave.engines.search.memory.memory_search import MemorySearch
+from conclave.questions.unknown import all_unknown, out_of_time
 from conclave.semantics.requests.progress import Progress
 from conclave.systems.actors import checking as actors
 from conclave.systems.actors import endless as endless_actors

@@ -3,7 +3,7 @@
 Start with ``table.py``, which has a row for each earlier question and each attempt, and ``stopping.py``, which has the
 rule for the end. ``agenda.py`` watches the user's question, and ``turns.py`` gives turns to the rows that have begun
 (``member.py``). ``standing.py`` keeps what they have reported, and ``conclusion.py`` adds that to the result.
-The searches themselves are in ``scopes/``, and the workers belong to ``deciding/asking/runner.py``.
+The searches themselves are in ``scopes/``, and the workers belong to ``workers/runner.py``.
 
 The clock of the agenda is the work of the questions (``base/work.py``), so that the marks depend neither on the speed
 of the machine nor on its cores. For example, the check of a model with stalls has used 1.5 nominal seconds, and so is

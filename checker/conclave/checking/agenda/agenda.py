@@ -11,27 +11,27 @@ from functools import cached_property
 from math import inf
 from typing import TYPE_CHECKING
 
+from conclave.base import budgets
 from conclave.base.deadline import ENDINGS, GaveUp, deferring_first_ctrl_c, interruptible
 from conclave.base.thresholds import threshold
 from conclave.base.work import Tally, tallying
 from conclave.checking.agenda.standing import Standing
-from conclave.deciding import budgets
-from conclave.deciding.asking.abandoning import Abandonable
-from conclave.deciding.asking.follow_up import Ask
-from conclave.deciding.asking.ledger import Ledger, report_finding
-from conclave.deciding.asking.log import note_marks
-from conclave.deciding.asking.runner import Runner
-from conclave.deciding.asking.search import FoldedSearch
-from conclave.deciding.asking.unknown import STOPPED_AT_VIOLATION, all_unknown, stop_for_ending
-from conclave.deciding.evidence import THE_MODEL
-from conclave.deciding.questions import has_default_stall
-from conclave.deciding.time_method import time_method
+from conclave.questions.follow_up import Ask
+from conclave.questions.ledger import Ledger, report_finding
+from conclave.questions.search import FoldedSearch
+from conclave.questions.time_method import time_method
+from conclave.questions.unknown import STOPPED_AT_VIOLATION, all_unknown, stop_for_ending
 from conclave.semantics.compiler.prepared import Prepared, preparing
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.progress import Progress
+from conclave.semantics.requests.questions import has_default_stall
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import AUTO, EXPLORER, REPLAY
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
+from conclave.verdicts.evidence import THE_MODEL
+from conclave.workers.abandoning import Abandonable
+from conclave.workers.log import note_marks
+from conclave.workers.runner import Runner
 
 if TYPE_CHECKING:
     from conclave.checking.agenda.member import Plan

@@ -7,19 +7,19 @@ from conclave.base.deadline import Cause
 from conclave.base.exact import exact_text
 from conclave.checking.agenda.standing import Standing
 from conclave.checking.further.changing_leaders import MAY_TAKE_TURNS
-from conclave.deciding.asking.ledger import KeptVerdict
-from conclave.deciding.asking.log import note_marks
-from conclave.deciding.asking.simplest import supersedes
-from conclave.deciding.decision import decide
-from conclave.deciding.evidence import THE_MODEL, Carries, CoveredBy, Evidence, RelatedAnswer, SimplerRun, Widened
-from conclave.deciding.questions import has_default_stall, longest_stall
 from conclave.diagnosing.easier_answers import evidence_for_unknowns
 from conclave.language.model import Model
 from conclave.language.timeouts.parameters import LONGEST_STALL
+from conclave.questions.ledger import KeptVerdict
+from conclave.questions.simplest import supersedes
+from conclave.semantics.requests.questions import has_default_stall, longest_stall
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import ALL_DECIDED, Run, Stop, Verdict
 from conclave.semantics.results.weaker import delays_of
 from conclave.specs.election import takes_turns_by_default
+from conclave.verdicts.decision import decide
+from conclave.verdicts.evidence import THE_MODEL, Carries, CoveredBy, Evidence, RelatedAnswer, SimplerRun, Widened
+from conclave.workers.log import note_marks
 
 
 def concluded(request: Request, result: Run, standing: Standing, stop: Stop | None) -> Run:

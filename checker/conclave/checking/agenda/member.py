@@ -6,27 +6,27 @@ from dataclasses import dataclass, field
 from math import inf
 from typing import NamedTuple
 
+from conclave.base import budgets
 from conclave.base.coroutine import end_turn
 from conclave.base.errors import InternalError
 from conclave.base.work import Allowance, spending, unmetered
 from conclave.checking.agenda import table
 from conclave.checking.agenda.table import Attempt
 from conclave.checking.scopes.report import Report
-from conclave.deciding import budgets
-from conclave.deciding.asking.follow_up import Ask
-from conclave.deciding.asking.runner import detached
-from conclave.deciding.asking.search import FoldedSearch
-from conclave.deciding.asking.serialization import from_bytes, to_bytes
-from conclave.deciding.asking.task import Task
-from conclave.deciding.evidence import THE_MODEL
 from conclave.language.data.variant import copy_model
 from conclave.language.model import Model
+from conclave.questions.follow_up import Ask
+from conclave.questions.search import FoldedSearch
 from conclave.semantics.compiler.prepared import Prepared, preparing
 from conclave.semantics.requests.forecast import SearchHistory
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
 from conclave.semantics.requests.simulation_options import SEED
 from conclave.semantics.results.verdict import Outcome, Run
+from conclave.verdicts.evidence import THE_MODEL
+from conclave.workers.runner import detached
+from conclave.workers.serialization import from_bytes, to_bytes
+from conclave.workers.task import Task
 
 Plan = Callable[[Request, Ask, FoldedSearch], Run]
 """Takes one scope to its final verdicts."""

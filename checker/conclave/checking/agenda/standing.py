@@ -5,13 +5,13 @@ from collections.abc import Collection
 from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING
 
-from conclave.deciding.asking.ledger import Ledger
-from conclave.deciding.asking.search import FoldedSearch
-from conclave.deciding.decision import decide
-from conclave.deciding.evidence import THE_MODEL, ForAnyStall, Tried
-from conclave.deciding.questions import longest_stall
+from conclave.questions.ledger import Ledger
+from conclave.questions.search import FoldedSearch
+from conclave.semantics.requests.questions import longest_stall
 from conclave.semantics.results.verdict import Run
 from conclave.semantics.results.weaker import Trial, WeakerAnswer
+from conclave.verdicts.decision import decide
+from conclave.verdicts.evidence import THE_MODEL, ForAnyStall, Tried
 
 if TYPE_CHECKING:
     from conclave.checking.scopes.report import Report

@@ -1,12 +1,12 @@
 """The rule by which the attempts end a check before the user's question has ended."""
 
+from conclave.base import budgets
 from conclave.base.deadline import Cause
 from conclave.checking.agenda.standing import Standing
-from conclave.deciding import budgets
-from conclave.deciding.asking.ledger import names_stall
-from conclave.deciding.asking.unknown import STOPPED_AT_VIOLATION
-from conclave.deciding.time_method import time_method
 from conclave.language.timeouts.timing import timing_of
+from conclave.questions.ledger import names_stall
+from conclave.questions.time_method import time_method
+from conclave.questions.unknown import STOPPED_AT_VIOLATION
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import AUTO
 from conclave.semantics.results.verdict import ALL_DECIDED, Outcome, Stop, Verdict

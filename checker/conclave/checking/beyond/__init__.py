@@ -4,9 +4,9 @@ The *horizon* is the states in which a bound (``within``) cuts off a step. A bug
 in which terms grow forever, so such verdicts are tested on two copies of the model:
 
 - The *unbounded copy* saturates the numbers that only grow, and lacks their bounds.
-  ``deciding/lifted/unbounded_copy.py`` makes it, and ``unbounded_search.py`` searches it.
-- The *lifted model* ignores its bounds (``deciding/lifted/``), and has too many states to search. ``refuting/walks/``
-  takes the walks in it that ``deciding/lifted/walks.py`` describes.
+  ``questions/lifted/unbounded_copy.py`` makes it, and ``unbounded_search.py`` searches it.
+- The *lifted model* ignores its bounds (``questions/lifted/``), and has too many states to search. ``refuting/walks/``
+  takes the walks in it that ``questions/lifted/walks.py`` describes.
 
 ``widening.py`` makes a third kind of copy, with a more distant horizon, for ``scopes/wider_limits.py``.
 

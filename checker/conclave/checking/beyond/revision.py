@@ -5,27 +5,27 @@ from functools import partial
 from typing import TYPE_CHECKING
 
 from conclave.base.deadline import Cause, GaveUp, interruptible
-from conclave.deciding.asking.ahead import Job, JobsAhead
-from conclave.deciding.asking.search import Check
-from conclave.deciding.asking.unknown import memory_note, ran_out_of_memory
-from conclave.deciding.decision import decide
-from conclave.deciding.evidence import (
-    CutShort,
-    Evidence,
-    only_runs,
-)
 from conclave.language.classes.bytecode import is_user_class
 from conclave.language.data.lifted_bounds import is_widened
 from conclave.language.formulas.formula import atoms_of, is_ctl
 from conclave.language.properties import NO_MODEL_ERROR
+from conclave.questions.ahead import Job, JobsAhead
+from conclave.questions.search import Check
+from conclave.questions.unknown import memory_note, ran_out_of_memory
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EVERY_N, SIMULATE
 from conclave.semantics.results.limits import LimitKind, chosen_among
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
+from conclave.verdicts.decision import decide
+from conclave.verdicts.evidence import (
+    CutShort,
+    Evidence,
+    only_runs,
+)
 
 if TYPE_CHECKING:
-    from conclave.deciding.lifted.walks import Unbounded, WalkReport, WalksBeyond
+    from conclave.questions.lifted.walks import Unbounded, WalkReport, WalksBeyond
 
 
 def beyond_horizon(check: Check) -> Iterator[Evidence]:
@@ -58,7 +58,7 @@ def start_first_walks(check: Check) -> None:
     # For LTL the unbounded copy comes first, and may leave nothing to sample.
     if has_bound(model) and all(is_ctl(formula) for _, formula in request.selection.temporal):
         # The guess is that every property will hold up to the horizon.
-        from conclave.deciding.lifted.walks import WalksBeyond, walks_key
+        from conclave.questions.lifted.walks import WalksBeyond, walks_key
 
         sample = WalksBeyond(_testable(request), {}, is_brief=False)
         check.ahead.start(Job(walks_key(model, sample), model, partial(_first_walks, request, sample)))
@@ -99,7 +99,7 @@ def _look_beyond(request: Request, result: Run, ahead: JobsAhead, is_brief: bool
     if not names or not _may_look_beyond(request):
         return
     from conclave.checking.beyond.unbounded_search import check_unbounded, unbounded_evidence
-    from conclave.deciding.lifted.walks import Unbounded
+    from conclave.questions.lifted.walks import Unbounded
 
     is_over = result.interrupted or request.deadline.is_over
     unbounded = Unbounded() if is_over else check_unbounded(request, result, names)
@@ -128,7 +128,7 @@ def _sample(
     request: Request, result: Run, names: Collection[str], unbounded: Unbounded, is_covered: bool
 ) -> WalksBeyond:
     """The properties that the compiler has left out stay in, since the first walks begin before that is known."""
-    from conclave.deciding.lifted.walks import WalksBeyond
+    from conclave.questions.lifted.walks import WalksBeyond
 
     tested = tuple(name for name in _testable(request) if name in names or name in result.left_out)
     from conclave.semantics.traces.widened_model import has_bound

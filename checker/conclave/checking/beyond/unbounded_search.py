@@ -2,13 +2,22 @@
 
 from collections.abc import Collection, Iterator
 
+from conclave.base import budgets
 from conclave.base.deadline import Cause, GaveUp
 from conclave.base.errors import ModelMistake
 from conclave.checking.sizing import check_with_sizing
-from conclave.deciding import budgets
-from conclave.deciding.asking.follow_up import follow_up
-from conclave.deciding.decision import extends
-from conclave.deciding.evidence import (
+from conclave.language.timeouts.parameters import AUTOMATIC, RESOLUTION
+from conclave.language.timeouts.settling import tying_timeouts
+from conclave.questions.follow_up import follow_up
+from conclave.questions.lifted.unbounded_copy import unbounded_copy
+from conclave.questions.lifted.walks import Unbounded
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.engine_names import EXPLORER
+from conclave.semantics.results.notes import DetailNote
+from conclave.semantics.results.scope_text import early_timeouts_suffix
+from conclave.semantics.results.verdict import Outcome, Run
+from conclave.verdicts.decision import extends
+from conclave.verdicts.evidence import (
     Evidence,
     Figure,
     Guarded,
@@ -16,15 +25,6 @@ from conclave.deciding.evidence import (
     LookedBeyond,
     Ran,
 )
-from conclave.deciding.lifted.unbounded_copy import unbounded_copy
-from conclave.deciding.lifted.walks import Unbounded
-from conclave.language.timeouts.parameters import AUTOMATIC, RESOLUTION
-from conclave.language.timeouts.settling import tying_timeouts
-from conclave.semantics.requests.request import Request
-from conclave.semantics.results.engine_names import EXPLORER
-from conclave.semantics.results.notes import DetailNote
-from conclave.semantics.results.scope_text import early_timeouts_suffix
-from conclave.semantics.results.verdict import Outcome, Run
 
 
 def check_unbounded(request: Request, bounded: Run, names: Collection[str]) -> Unbounded:

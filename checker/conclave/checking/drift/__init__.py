@@ -1,6 +1,6 @@
 """Checks a model whose clocks drift, by two searches: widened durations prove, and clocks with fixed rates refute.
 
-Start with ``searches.py``. It declares both as stand-ins, and ``deciding/decision.py`` keeps what carries over.
+Start with ``searches.py``. It declares both as stand-ins, and ``verdicts/decision.py`` keeps what carries over.
 A counterexample belongs to a copy with fixed rates. All its runs are real, unless it has a ``Timer`` or an ``Instant``.
 Its clocks are then rounded, and each run must pass the test of ``refuting/clocks/real_runs.py``.
 

@@ -6,26 +6,26 @@ from functools import partial
 from itertools import islice
 from math import ceil
 
+from conclave.base import budgets
 from conclave.base.deadline import Cause
 from conclave.base.exact import as_fraction
 from conclave.base.thresholds import threshold
 from conclave.checking.drift.candidates import lateness
 from conclave.checking.drift.retiming import with_drift_steps
 from conclave.checking.drift.searches import DriftSearches
-from conclave.deciding import budgets
-from conclave.deciding.asking.follow_up import Ask
-from conclave.deciding.asking.search_sequence import StandInSearch, is_open, seems_vacuous
-from conclave.deciding.evidence import Relation, StandIn
-from conclave.deciding.time_method import WIDENED_BY_DRIFT
 from conclave.language.data.variant import ClockSetting, with_clocks
 from conclave.language.model import Model
 from conclave.language.timeouts.timing import timing_of
+from conclave.questions.follow_up import Ask
+from conclave.questions.search_sequence import StandInSearch, is_open, seems_vacuous
+from conclave.questions.time_method import WIDENED_BY_DRIFT
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.outage import TIME_LIMIT
 from conclave.semantics.results.reasons import with_remedies
 from conclave.semantics.results.verdict import Run, Stop
 from conclave.semantics.traces.trace import Trace
+from conclave.verdicts.evidence import Relation, StandIn
 
 _TICKS = StandIn(Relation.EQUIVALENT)
 _HALVED = ClockSetting(replaces_drift=True, halves_drift=True)

@@ -8,9 +8,6 @@ from conclave.base.errors import UsageError
 from conclave.base.exact import as_fraction
 from conclave.checking.drift.candidates import EXACT, RateChoice, Rates, slow_sets
 from conclave.checking.drift.searches import DriftSearches
-from conclave.deciding.asking.follow_up import Ask, follow_up
-from conclave.deciding.asking.search_sequence import StandInSearch
-from conclave.deciding.time_method import ENGINES_WITH_DELAYS, time_method
 from conclave.engines.smt.effort import BOUNDED
 from conclave.language.data.variant import ClockSetting, copy_model, with_clocks
 from conclave.language.model import Model
@@ -21,6 +18,9 @@ from conclave.language.timeouts.timer_clocks import clocks_of
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import has_drifting_timers, has_fine_ticks
 from conclave.language.timers import has_instants
+from conclave.questions.follow_up import Ask, follow_up
+from conclave.questions.search_sequence import StandInSearch
+from conclave.questions.time_method import ENGINES_WITH_DELAYS, time_method
 from conclave.refuting.clocks.real_runs import is_due_to_rounding
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EVERY_N, SIMULATE

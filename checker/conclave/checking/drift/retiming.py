@@ -11,8 +11,6 @@ from typing import Any
 
 from conclave.base.deadline import check_deadlines
 from conclave.base.exact import as_fraction, exact, exact_text
-from conclave.deciding.decision import has_run
-from conclave.deciding.questions import has_default_stall
 from conclave.language.classes.bound_rules import Expiry
 from conclave.language.data.variant import variant_of
 from conclave.language.model import Model
@@ -25,11 +23,13 @@ from conclave.refuting.saved.saved_run import TIME, SavedRun, SavedStep, save
 from conclave.semantics.interpreter.clocked_steps import Moment
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.requests.property_selection import select_properties
+from conclave.semantics.requests.questions import has_default_stall
 from conclave.semantics.results.engine_names import REPLAY
 from conclave.semantics.results.refutation import confirm_violation
 from conclave.semantics.results.verdict import Run, Verdict, VerdictBuilder
 from conclave.semantics.traces.replay import ReplayError
 from conclave.semantics.traces.trace import Trace, TraceStep
+from conclave.verdicts.decision import has_run
 
 _SOLVER_WORK = 20_000_000
 

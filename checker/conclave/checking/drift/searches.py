@@ -1,4 +1,4 @@
-"""The stand-ins for a model whose clocks drift, as a sequence of searches (``deciding/asking/search_sequence.py``).
+"""The stand-ins for a model whose clocks drift, as a sequence of searches (``questions/search_sequence.py``).
 
 Widened durations come first, and prove. Copies with fixed rates then supply what needs a real run: a counterexample,
 a lower bound on the time without a leader, or a run that puts a proved property to the test.
@@ -9,22 +9,10 @@ from contextlib import suppress
 from dataclasses import replace
 from functools import partial
 
+from conclave.base import budgets
 from conclave.base.deadline import Cause
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.checking.dispatch import dispatch
-from conclave.deciding import budgets
-from conclave.deciding.asking.follow_up import Ask, follow_up
-from conclave.deciding.asking.log import asking_all, note_marks
-from conclave.deciding.asking.search import sample
-from conclave.deciding.asking.search_sequence import (
-    Replay,
-    SearchSequence,
-    StandInSearch,
-    may_be_vacuous,
-    seems_vacuous,
-)
-from conclave.deciding.decision import decide, has_run
-from conclave.deciding.evidence import Carries, Doubt, Relation, StandIn
 from conclave.language.data.sizes import size_overrides
 from conclave.language.data.variant import copy_model, variant_of, with_clocks
 from conclave.language.model import Model
@@ -32,11 +20,23 @@ from conclave.language.parameter_text import shown_parameters
 from conclave.language.timeouts.parameters import SLOW_LINKS
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import has_drifting_timers
+from conclave.questions.follow_up import Ask, follow_up
+from conclave.questions.search import sample
+from conclave.questions.search_sequence import (
+    Replay,
+    SearchSequence,
+    StandInSearch,
+    may_be_vacuous,
+    seems_vacuous,
+)
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.reasons import with_remedies
 from conclave.semantics.results.verdict import Run, Stop, Verdict
 from conclave.semantics.traces.trace_text import join_with_and
+from conclave.verdicts.decision import decide, has_run
+from conclave.verdicts.evidence import Carries, Doubt, Relation, StandIn
+from conclave.workers.log import asking_all, note_marks
 
 WIDENED = StandIn(Relation.OVER_APPROXIMATION, confirms=Carries.PROBABILITY)
 """Only the scheduler gains choices, and a proof with probability 1 is about every scheduler."""

@@ -3,18 +3,18 @@
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from conclave.deciding import budgets
-from conclave.deciding.asking.search import Check
-from conclave.deciding.evidence import Carries, CutShort, Evidence, RelatedAnswer
+from conclave.base import budgets
 from conclave.language.data.variant import copy_model, variant_of
 from conclave.language.formulas.formula import Formula
 from conclave.language.model import Model
 from conclave.language.properties import TemporalProperty
 from conclave.language.rules import Pace
+from conclave.questions.search import Check
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome
 from conclave.semantics.traces.trace_text import join_with_and
 from conclave.specs.election import recovery, recovery_without_turns, takes_turns_by_default
+from conclave.verdicts.evidence import Carries, CutShort, Evidence, RelatedAnswer
 
 MAY_TAKE_TURNS = "whether one leader stays is unknown; to check that, let takes_turns() return False"
 

@@ -7,33 +7,33 @@ from collections.abc import Iterator
 from contextlib import suppress
 from functools import partial
 
+from conclave.base import budgets
 from conclave.base.deadline import Cause, GaveUp, Interrupted
 from conclave.base.errors import UsageError
 from conclave.base.text import Summarized
-from conclave.deciding import budgets
-from conclave.deciding.asking.follow_up import follow_up, with_limits_of
-from conclave.deciding.asking.ledger import report_finding
-from conclave.deciding.asking.search import Check, obstacle_of, sample_unless_decided, search_or_sample
-from conclave.deciding.asking.unknown import remedy_for
-from conclave.deciding.decision import carries_over
-from conclave.deciding.evidence import (
-    Carries,
-    CutShort,
-    Doubt,
-    Evidence,
-    RelatedModel,
-)
 from conclave.language.data.sizes import open_sizes
 from conclave.language.data.variant import copy_model
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR, Scope
 from conclave.language.timeouts.competition import competing_timing, present_timing
+from conclave.questions.follow_up import follow_up, with_limits_of
+from conclave.questions.ledger import report_finding
+from conclave.questions.search import Check, obstacle_of, sample_unless_decided, search_or_sample
+from conclave.questions.unknown import remedy_for
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EVERY_N, SIMULATE
 from conclave.semantics.results.notes import DetailNote
 from conclave.semantics.results.reasons import with_remedies
 from conclave.semantics.results.verdict import Run, Stop
 from conclave.semantics.traces.trace_text import join_with_and
+from conclave.verdicts.decision import carries_over
+from conclave.verdicts.evidence import (
+    Carries,
+    CutShort,
+    Doubt,
+    Evidence,
+    RelatedModel,
+)
 
 _FEW_NODES = 3
 """Beside a proof for every n, which ignores the given number."""

@@ -3,17 +3,17 @@
 from collections.abc import Iterator
 from contextlib import suppress
 
+from conclave.base import budgets
 from conclave.base.deadline import Cause
 from conclave.base.errors import ModelFault, ModelMistake
 from conclave.checking.further.empty_uniqueness import FIRST_RUNS, RUNS, is_met_in_random_runs
-from conclave.deciding import budgets
-from conclave.deciding.asking.search import Check
-from conclave.deciding.evidence import Doubt, Evidence, Vacuous
 from conclave.language.faults.rollouts import NO_UPGRADE, has_rollout, has_upgraded_node
 from conclave.language.faults.upgrades import Upgrades
 from conclave.language.properties import NO_MODEL_ERROR
+from conclave.questions.search import Check
 from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.verdict import Run, Stop
+from conclave.verdicts.evidence import Doubt, Evidence, Vacuous
 
 _START = Upgrades.start_again.__name__
 _PERHAPS_VACUOUS = Stop(

@@ -5,14 +5,13 @@ from contextlib import suppress
 from itertools import islice
 from random import Random
 
+from conclave.base import budgets
 from conclave.base.deadline import Cause, check_deadlines
 from conclave.base.errors import ModelFault, ModelMistake
 from conclave.checking.sizing import fit_sizes
-from conclave.deciding import budgets
-from conclave.deciding.asking.search import Check
-from conclave.deciding.evidence import Doubt, Evidence, Vacuous
 from conclave.language.election import Election, has_leaders
 from conclave.language.model import Model
+from conclave.questions.search import Check
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.interpreter.random_states import random_initial_state
 from conclave.semantics.interpreter.rebinder import Rebinder
@@ -22,6 +21,7 @@ from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.scope_text import is_switched_off
 from conclave.semantics.results.verdict import UNIQUENESS, Stop
 from conclave.specs.election import elected, has_equal_terms
+from conclave.verdicts.evidence import Doubt, Evidence, Vacuous
 
 FIRST_RUNS = 10
 RUNS = 100

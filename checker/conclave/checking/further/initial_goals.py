@@ -7,7 +7,6 @@ from itertools import islice
 from conclave.base.deadline import GaveUp, interruptible
 from conclave.base.errors import ConclaveError
 from conclave.base.work import Allowance, spending
-from conclave.deciding.evidence import Evidence, Widened
 from conclave.engines.counterexamples.confirm import Observer
 from conclave.engines.liveness.graph.valuation import met_goal
 from conclave.engines.liveness.resolve import resolve_atoms
@@ -17,6 +16,7 @@ from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.scope_text import Extent, Method
 from conclave.semantics.results.verdict import Outcome, Run, VerdictBuilder, met_initially
+from conclave.verdicts.evidence import Evidence, Widened
 
 _MAX_INITIAL_STATES = 5_000
 """The interpreter reads so many in a fraction of a second."""

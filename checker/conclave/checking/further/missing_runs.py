@@ -6,20 +6,20 @@ if the run can use up its stalls and pauses without leaving it, since no limit m
 
 from collections.abc import Iterator
 
-from conclave.deciding import budgets
-from conclave.deciding.asking.follow_up import with_limits_of
-from conclave.deciding.asking.search import Check
-from conclave.deciding.cutoffs import cutoffs_of
-from conclave.deciding.evidence import BoundedBy, Evidence, if_cut_short
-from conclave.deciding.questions import FIRST_BUDGET
+from conclave.base import budgets
 from conclave.engines.counterexamples.confirm import reachability_goal
 from conclave.language.formulas.formula import Formula, Implies
 from conclave.language.model import Model
 from conclave.language.params import UNLIMITED
 from conclave.language.timeouts.budget import has_unstated_budget, with_early_timeouts
 from conclave.language.timeouts.parameters import SLOW_LINKS
+from conclave.questions.follow_up import with_limits_of
+from conclave.questions.search import Check
+from conclave.semantics.requests.questions import FIRST_BUDGET
 from conclave.semantics.results.cutoffs import Cutoff, CutoffKind
 from conclave.semantics.results.missing_run import may_need_run_with_faults
+from conclave.verdicts.cutoffs import cutoffs_of
+from conclave.verdicts.evidence import BoundedBy, Evidence, if_cut_short
 
 
 def missing_runs(check: Check) -> Iterator[Evidence]:

@@ -8,17 +8,29 @@ beyond its limit.
 from collections.abc import Collection, Iterator
 from functools import partial
 
+from conclave.base import budgets
 from conclave.base.deadline import Cause
 from conclave.base.numerals import plural
 from conclave.base.text import Text
 from conclave.checking.beyond.revision import revise_beyond_horizon
-from conclave.deciding import budgets
-from conclave.deciding.asking.follow_up import as_search, follow_up, with_limits_of
-from conclave.deciding.asking.ledger import report_finding
-from conclave.deciding.asking.search import Check, obstacle_of, sample, search
-from conclave.deciding.asking.unknown import memory_note, ran_out_of_memory
-from conclave.deciding.decision import carries_over, has_run
-from conclave.deciding.evidence import (
+from conclave.checking.further.assumed_timing import notes_on_first_budget, rests_on_timing
+from conclave.language.params import UNLIMITED
+from conclave.language.properties import NO_MODEL_ERROR
+from conclave.language.timeouts.budget import has_unstated_budget
+from conclave.questions.follow_up import as_search, follow_up, with_limits_of
+from conclave.questions.ledger import report_finding
+from conclave.questions.lifted.walks import WalksBeyond
+from conclave.questions.search import Check, obstacle_of, sample, search
+from conclave.questions.unknown import memory_note, ran_out_of_memory
+from conclave.semantics.requests.questions import FIRST_BUDGET, TimingQuestion, further_questions
+from conclave.semantics.requests.request import Request
+from conclave.semantics.results.engine_names import EVERY_N
+from conclave.semantics.results.notes import DetailNote
+from conclave.semantics.results.reasons import Rerun, with_remedies
+from conclave.semantics.results.scope_text import Method
+from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
+from conclave.verdicts.decision import carries_over, has_run
+from conclave.verdicts.evidence import (
     Carries,
     Doubt,
     Evidence,
@@ -26,18 +38,6 @@ from conclave.deciding.evidence import (
     Unreached,
     if_cut_short,
 )
-from conclave.deciding.lifted.walks import WalksBeyond
-from conclave.deciding.questions import FIRST_BUDGET, TimingQuestion, further_questions
-from conclave.deciding.timing.assumptions import notes_on_first_budget, rests_on_timing
-from conclave.language.params import UNLIMITED
-from conclave.language.properties import NO_MODEL_ERROR
-from conclave.language.timeouts.budget import has_unstated_budget
-from conclave.semantics.requests.request import Request
-from conclave.semantics.results.engine_names import EVERY_N
-from conclave.semantics.results.notes import DetailNote
-from conclave.semantics.results.reasons import Rerun, with_remedies
-from conclave.semantics.results.scope_text import Method
-from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
 
 _MIN_GROWTH = 4
 """Each further early timeout adds at least about this many times the states, so a large search is not repeated."""

@@ -5,29 +5,29 @@ from contextlib import suppress
 
 from conclave.base.deadline import Cause, GaveUp
 from conclave.base.extras import extra
-from conclave.deciding.asking.search import Check
-from conclave.deciding.evidence import Assumed, Evidence, only_runs
-from conclave.deciding.knowledge.assumptions import assumed_knowledge, assumed_omissions
-from conclave.deciding.knowledge.reachable_parties import assumed_reachable
-from conclave.deciding.timing.urgency import assumed_clocks, assumed_delays, assumed_urgency
 from conclave.language.data.lifted_bounds import first_gap, with_gap_limit
 from conclave.language.formulas.formula import is_ctl, is_reachability_only
 from conclave.language.model import Model
 from conclave.language.timeouts.budget import has_timeouts
 from conclave.language.timers import bound_timers
+from conclave.questions.search import Check
 from conclave.semantics.compiler.access_log import CompiledSteps
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.assumptions import AssumptionKind
 from conclave.semantics.results.fairness import strong_fairness, strongly_fair_rules
 from conclave.semantics.results.limits import ROOM_FOR_DUPLICATES, chosen_among
 from conclave.semantics.traces.trace_text import join_with_and, join_with_or
+from conclave.verdicts.evidence import Assumed, Evidence, only_runs
+from conclave.verdicts.knowledge.assumptions import assumed_knowledge, assumed_omissions
+from conclave.verdicts.knowledge.reachable_parties import assumed_reachable
+from conclave.verdicts.timing.urgency import assumed_clocks, assumed_delays, assumed_urgency
 
 
 def remarks(check: Check, compiled: Sequence[CompiledSteps]) -> Iterator[Evidence]:
     result = check.result
     yield from _hints(check)
     if any(verdict.is_beside_explorer for verdict in result.verdicts):
-        from conclave.checking.verdicts.credits import credits_of
+        from conclave.checking.answers.credits import credits_of
 
         yield from credits_of(result)
     if limits_duplicates(result.model):  # the verdicts then cover fewer faults than the budget says
@@ -89,7 +89,7 @@ def _hints_on_chosen_bounds(check: Check) -> Iterator[str]:
 
 
 def _culprits(check: Check, bounded: set[str]) -> list[str]:
-    from conclave.deciding.sizes.growing_numbers import numbers_in_the_way
+    from conclave.questions.sizes.growing_numbers import numbers_in_the_way
 
     with suppress(GaveUp):
         model = check.request.model
@@ -100,8 +100,8 @@ def _culprits(check: Check, bounded: set[str]) -> list[str]:
 def _common_start(check: Check) -> Iterator[Assumed]:
     if not bound_timers(check.result.model):
         return
-    from conclave.deciding.timing.assumptions import rests_on_timing
-    from conclave.deciding.timing.common_start import assumed_start
+    from conclave.checking.further.assumed_timing import rests_on_timing
+    from conclave.verdicts.timing.common_start import assumed_start
 
     if proofs := [proof for proof in check.proofs if rests_on_timing(proof)]:
         start = assumed_start(check.result.model)
@@ -115,7 +115,7 @@ def _timing_by_hand(check: Check) -> Iterator[Assumed]:
         yield Assumed(proof.property, [*assumed_delays(model, proof), *assumed_urgency(model), *assumed_clocks(model)])
     if not has_timeouts(type(model)):
         return
-    from conclave.deciding.timing.without_durations import assumed_expiries, assumed_waiting
+    from conclave.verdicts.timing.without_durations import assumed_expiries, assumed_waiting
 
     for proof in check.proofs:
         if proof.property in check.request.selection.temporal_names:

@@ -7,20 +7,20 @@ or of ties that chance does not stop.
 from collections.abc import Iterator
 from contextlib import suppress
 
+from conclave.base import budgets
 from conclave.base.deadline import Cause
 from conclave.base.errors import ModelFault, ModelMistake
 from conclave.base.text import Text
-from conclave.deciding import budgets
-from conclave.deciding.asking.search import Check
-from conclave.deciding.evidence import Carries, Doubt, Evidence, RelatedAnswer, Vacuous, if_cut_short
 from conclave.language.election import Election
 from conclave.language.model import Model
 from conclave.language.rules import RuleKind
 from conclave.language.timeouts.timing import timing_of
+from conclave.questions.search import Check
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.verdict import Outcome, Stop, Verdict
+from conclave.verdicts.evidence import Carries, Doubt, Evidence, RelatedAnswer, Vacuous, if_cut_short
 
 _RECOVERY = "recovery"
 

@@ -5,19 +5,18 @@ from contextlib import suppress
 from dataclasses import replace
 from functools import partial
 
+from conclave.base import budgets
 from conclave.base.deadline import Cause
 from conclave.base.errors import ModelMistake
 from conclave.checking.beyond.revision import revise_beyond_horizon
-from conclave.deciding import budgets
-from conclave.deciding.asking.follow_up import Ask, as_sample, follow_up, with_grace, with_limits_of
-from conclave.deciding.asking.search import Check, search
-from conclave.deciding.asking.unknown import remedy_for, starvation_reason
-from conclave.deciding.evidence import Assumed, CutShort, Doubt, Evidence
-from conclave.deciding.time_method import Fallback, time_method
 from conclave.language.data.variant import copy_model, variant_of
 from conclave.language.params import UNLIMITED
 from conclave.language.timeouts.budget import budget_of, with_early_timeouts
 from conclave.language.timeouts.expansion import fairness_for_starvation
+from conclave.questions.follow_up import Ask, as_sample, follow_up, with_grace, with_limits_of
+from conclave.questions.search import Check, search
+from conclave.questions.time_method import Fallback, time_method
+from conclave.questions.unknown import remedy_for, starvation_reason
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.assumptions import Assumption, AssumptionKind
 from conclave.semantics.results.engine_names import AUTO, BDD, EXPLORER, POR, SIMULATE
@@ -27,6 +26,7 @@ from conclave.semantics.results.safeguards import Safeguard
 from conclave.semantics.results.scope_text import Method
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
 from conclave.semantics.traces.starved_timeouts import NO_STARVED_TIMEOUT, describe_starvation
+from conclave.verdicts.evidence import Assumed, CutShort, Doubt, Evidence
 
 NONE_STARVES = Assumption(
     AssumptionKind.NO_STARVATION,

@@ -22,8 +22,8 @@ from numpy.typing import NDArray
 from conclave.base.deadline import REPORT_SECONDS, GaveUp, interruptible
 from conclave.base.errors import ModelFault, ModelMistake, UsageError
 from conclave.base.outputs import FileKind, try_output
+from conclave.checking.answers.temporal import starving_run, valuation_of
 from conclave.checking.quantitative.message_bounds import election_goal, goal_states, message_weights
-from conclave.checking.verdicts.temporal import starving_run, valuation_of
 from conclave.engines.liveness.graph import lasso
 from conclave.engines.liveness.graph.csr import BoolArray
 from conclave.engines.liveness.graph.labels import is_tick

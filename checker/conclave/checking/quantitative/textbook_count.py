@@ -10,10 +10,10 @@ from contextlib import suppress
 from dataclasses import replace
 from typing import NamedTuple
 
+from conclave.base import budgets
 from conclave.base.deadline import check_deadlines
 from conclave.base.work import Allowance, spending
 from conclave.checking.sizing import fit_sizes
-from conclave.deciding import budgets
 from conclave.engines.liveness.graph.labels import is_tick
 from conclave.language.model import Model, State
 from conclave.language.network import Order

@@ -1,6 +1,6 @@
 """Asks whether a ◐ that names only its stall holds for a stall of any length.
 
-The search has folded links (``engines/zones/folding.py``). With its proof, ``deciding/decision.py`` turns the ◐ into a
+The search has folded links (``engines/zones/folding.py``). With its proof, ``verdicts/decision.py`` turns the ◐ into a
 ✓. The models that the comments name are in ``tests/witnesses/test_any_stall.py``.
 """
 
@@ -9,28 +9,28 @@ from contextlib import suppress
 from dataclasses import replace
 from functools import partial
 
+from conclave.base import budgets
 from conclave.base.errors import ModelMistake
 from conclave.checking.engine import engines
-from conclave.deciding import budgets
-from conclave.deciding.asking.follow_up import follow_up
-from conclave.deciding.asking.log import asking, logged
-from conclave.deciding.asking.search import FoldedSearch, search
-from conclave.deciding.asking.search_sequence import SearchSequence, StandInSearch
-from conclave.deciding.evidence import CutShort, Evidence, ForAnyStall, Ran, Relation, StandIn
-from conclave.deciding.questions import asks_about_competition, starves_as_given
-from conclave.deciding.time_method import allows_zones
-from conclave.deciding.timing.assumptions import assumptions_on_links
+from conclave.checking.further.assumed_timing import assumptions_on_links
 from conclave.language.data.lifted_bounds import is_saturated
 from conclave.language.data.variant import copy_model, variant_of
 from conclave.language.model import Model
 from conclave.language.timeouts.parameters import SLOW_LINKS
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import has_phases
+from conclave.questions.follow_up import follow_up
+from conclave.questions.search import FoldedSearch, search
+from conclave.questions.search_sequence import SearchSequence, StandInSearch
+from conclave.questions.time_method import allows_zones
 from conclave.semantics.interpreter.subject import Traits
+from conclave.semantics.requests.questions import asks_about_competition, starves_as_given
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.cutoffs import CutoffKind
 from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.verdict import Run, Verdict
+from conclave.verdicts.evidence import CutShort, Evidence, ForAnyStall, Ran, Relation, StandIn
+from conclave.workers.log import asking, logged
 
 FOLDED_LINKS = StandIn(Relation.OVER_APPROXIMATION)
 

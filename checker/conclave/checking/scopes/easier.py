@@ -11,19 +11,19 @@ from dataclasses import replace
 from conclave.base.errors import ModelFault, ModelMistake, UsageError
 from conclave.checking.scopes.report import CheckScope, Report, StandInAnswer, replayed
 from conclave.checking.scopes.sequence import EasierScope, shorter_stalls, without_stalls
-from conclave.deciding.asking.follow_up import as_search
-from conclave.deciding.asking.ledger import Ledger
-from conclave.deciding.asking.log import asking_all
-from conclave.deciding.asking.search import FoldedSearch
-from conclave.deciding.cutoffs import stall_cutoffs
-from conclave.deciding.decision import has_run
-from conclave.deciding.evidence import Carries, Relation, StandIn
 from conclave.diagnosing.easier_answers import describe_answers, is_within, weaker_answers
 from conclave.language.model import Model
 from conclave.language.units import with_unit
+from conclave.questions.follow_up import as_search
+from conclave.questions.ledger import Ledger
+from conclave.questions.search import FoldedSearch
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Run, Verdict
 from conclave.semantics.results.weaker import delays_of, describe_scope
+from conclave.verdicts.cutoffs import stall_cutoffs
+from conclave.verdicts.decision import has_run
+from conclave.verdicts.evidence import Carries, Relation, StandIn
+from conclave.workers.log import asking_all
 
 SHORTER_STALL = StandIn(Relation.UNDER_APPROXIMATION, confirms=Carries.PROBABILITY | Carries.TIES)
 """A longer stall adds choices of the scheduler, but none of chance. A proof needs the limit from ``_of_stall``."""

@@ -7,20 +7,20 @@ one tick. It also finds the sizes for the folded search, and whether a number gr
 from collections.abc import Iterator
 from contextlib import suppress
 
+from conclave.base import budgets
 from conclave.base.deadline import GaveUp
 from conclave.base.errors import ModelFault, ModelMistake, UsageError
 from conclave.checking.scopes.any_stall import any_stall
 from conclave.checking.scopes.report import CheckScope, Report
 from conclave.checking.scopes.sequence import EasierScope
-from conclave.deciding import budgets
-from conclave.deciding.asking.log import asking_all
-from conclave.deciding.asking.search import FoldedSearch
-from conclave.deciding.decision import decide
 from conclave.diagnosing.easier_answers import describe_answers
 from conclave.language.timeouts.parameters import LONGEST_STALL
 from conclave.language.timeouts.timing import timing_of
+from conclave.questions.search import FoldedSearch
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.weaker import delays_of
+from conclave.verdicts.decision import decide
+from conclave.workers.log import asking_all
 
 ANY_STALL = "any stall"
 

@@ -7,17 +7,17 @@ from collections.abc import Generator, Iterable, Iterator
 from contextlib import suppress
 from itertools import count
 
+from conclave.base import budgets
 from conclave.base.deadline import interruptible
 from conclave.base.errors import ModelFault, ModelMistake, UsageError
 from conclave.checking.scopes.report import CheckScope, Report, StandInAnswer
 from conclave.checking.scopes.sequence import EasierScope, fewer_nodes, shorter_stalls
-from conclave.deciding import budgets
-from conclave.deciding.evidence import THE_MODEL, Tried
 from conclave.diagnosing.easier_answers import describe_answers, describe_random_violation
 from conclave.semantics.requests.request import Request
 from conclave.semantics.requests.simulation_options import SEED
 from conclave.semantics.results.verdict import Outcome, Verdict
 from conclave.semantics.results.weaker import WeakerAnswer, describe_scope
+from conclave.verdicts.evidence import THE_MODEL, Tried
 
 _LATER_ROUNDS = 7
 """Each takes about a second with three nodes, and ends with a report of the counts."""

@@ -3,12 +3,12 @@
 from collections.abc import Callable, Collection, Sequence
 from typing import NamedTuple
 
-from conclave.deciding.asking.search import FoldedSearch
-from conclave.deciding.evidence import THE_MODEL, StandIn, Tried
+from conclave.questions.search import FoldedSearch
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.limits import FROM_SETTLED
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 from conclave.semantics.results.weaker import WeakerAnswer
+from conclave.verdicts.evidence import THE_MODEL, StandIn, Tried
 
 CheckScope = Callable[[Request, FoldedSearch], Run]
 """Takes one scope to its final verdicts."""

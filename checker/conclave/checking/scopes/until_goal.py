@@ -10,20 +10,20 @@ from contextlib import suppress
 
 from conclave.base.errors import ModelFault, ModelMistake
 from conclave.checking.scopes.report import CheckScope, Report, StandInAnswer
-from conclave.deciding.asking.ahead import JobsAhead
-from conclave.deciding.asking.ledger import is_finding
-from conclave.deciding.asking.log import asking_all
-from conclave.deciding.asking.search import Check, FoldedSearch
-from conclave.deciding.claims import evidence_of
-from conclave.deciding.decision import carried, decide
-from conclave.deciding.evidence import Carries, Evidence, Relation, StandIn, Unasked, Widened
-from conclave.deciding.time_method import allows_zones
 from conclave.diagnosing.easier_answers import describe_verdict
 from conclave.language.properties import NO_MODEL_ERROR
+from conclave.questions.ahead import JobsAhead
+from conclave.questions.ledger import is_finding
+from conclave.questions.search import Check, FoldedSearch
+from conclave.questions.time_method import allows_zones
 from conclave.semantics.requests.forecast import SearchHistory
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
+from conclave.verdicts.claims import evidence_of
+from conclave.verdicts.decision import carried, decide
+from conclave.verdicts.evidence import Carries, Evidence, Relation, StandIn, Unasked, Widened
+from conclave.workers.log import asking_all
 
 RUNS_UNTIL_GOAL = StandIn(Relation.UNDER_APPROXIMATION, confirms=Carries.PROOFS | Carries.PROBABILITY | Carries.TIES)
 """Each run that it leaves out satisfies the property, whatever the scheduler and chance do after the goal."""
@@ -35,7 +35,7 @@ def with_goals(request: Request) -> list[str]:
     """Return the properties to search for. An attempt has the first limits, so it cannot answer ``--wider``."""
     if request.question.wider > 1 or not allows_zones(request):
         return []
-    from conclave.checking.verdicts.goals import goal_of
+    from conclave.checking.answers.goals import goal_of
 
     asked = request.selection.temporal
     return [prop.name for prop, formula in asked if goal_of(request.model, prop, formula) is not None]

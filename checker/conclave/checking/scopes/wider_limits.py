@@ -10,25 +10,21 @@ from contextlib import suppress
 from dataclasses import replace
 from typing import Any
 
+from conclave.base import budgets
 from conclave.base.deadline import Cause, Deadline, GaveUp, interruptible, time_limit
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.text import Text
 from conclave.base.work import Allowance, spending
 from conclave.checking.sizing import guess_sizes_for_widening
-from conclave.deciding import budgets
-from conclave.deciding.asking.follow_up import Ask, follow_up, widening_work
-from conclave.deciding.asking.log import asking_all
-from conclave.deciding.asking.search import Check
-from conclave.deciding.asking.unknown import all_unknown, remedy_for, stop_with_remedy
-from conclave.deciding.cutoffs import cutoffs_of
-from conclave.deciding.decision import decide, has_run
-from conclave.deciding.evidence import Carries, CutShort, Doubt, Evidence, Ran, RelatedAnswer, Widened
-from conclave.deciding.questions import has_default_stall, longest_stall, with_longer_stall
 from conclave.language.data.lifted_bounds import ceilings_of, ignores_bounds, is_widened, lifted_lines
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
+from conclave.questions.follow_up import Ask, follow_up, widening_work
+from conclave.questions.search import Check
+from conclave.questions.unknown import all_unknown, remedy_for, stop_with_remedy
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.checker import Checker
+from conclave.semantics.requests.questions import has_default_stall, longest_stall, with_longer_stall
 from conclave.semantics.requests.request import Request
 from conclave.semantics.requests.widening import FACTORS
 from conclave.semantics.results.assumptions import AssumptionKind, gained
@@ -38,6 +34,10 @@ from conclave.semantics.results.limits import describe_bounds
 from conclave.semantics.results.missing_run import may_lack_run
 from conclave.semantics.results.safeguards import Safeguard
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
+from conclave.verdicts.cutoffs import cutoffs_of
+from conclave.verdicts.decision import decide, has_run
+from conclave.verdicts.evidence import Carries, CutShort, Doubt, Evidence, Ran, RelatedAnswer, Widened
+from conclave.workers.log import asking_all
 
 
 def wider_limits(check: Check, run_check: Ask) -> Iterator[Evidence]:
@@ -174,7 +174,7 @@ class _Widening:
 
             copies = widened_copies(self._request, first, names, factor)
         if any(self._lacks(first.verdict(name), CutoffKind.OFFSETS) for name in names):
-            from conclave.deciding.offsets import with_more_offsets
+            from conclave.verdicts.offsets import with_more_offsets
 
             copies = (with_more_offsets(copy, factor, is_demanded=self._request.question.wider > 1) for copy in copies)
         if any(self._lacks(first.verdict(name), CutoffKind.SUSPENDS) for name in names):
@@ -186,7 +186,7 @@ class _Widening:
                 yield guess_sizes_for_widening(wider, model, factor)
 
     def _with_more_lengths(self, copies: Iterable[Model], factor: int) -> Iterator[Model]:
-        from conclave.deciding.suspend_lengths import with_more_lengths
+        from conclave.verdicts.suspend_lengths import with_more_lengths
 
         for copy in copies:
             with suppress(UsageError):  # the longest may have too many ticks

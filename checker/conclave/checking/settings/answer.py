@@ -8,6 +8,7 @@ from contextlib import contextmanager, suppress
 from dataclasses import replace
 from fractions import Fraction
 
+from conclave.base import budgets
 from conclave.base.deadline import (
     ENDINGS,
     Cause,
@@ -36,8 +37,6 @@ from conclave.checking.settings.sampling import OwnCallback, Sampling, ending_te
 from conclave.checking.settings.scope import assumed_in_box, covered_runs, cutoffs_in_box, proviso_in_box
 from conclave.checking.settings.spot_checks import SpotChecks
 from conclave.checking.settings.standstills import faces_against_standstills, may_stop_anywhere, standstill_in_tiles
-from conclave.deciding import budgets
-from conclave.deciding.asking.memory_guard import within_memory
 from conclave.diagnosing.faults.untried import UntriedFaults, faults_to_add, untried_faults, untried_in
 from conclave.engines.settings.cover import Cover
 from conclave.engines.settings.failover import Failover, longest_failover
@@ -57,6 +56,7 @@ from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.property_selection import existing_properties
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome, Run
+from conclave.workers.memory_guard import within_memory
 
 _REPORT_SECONDS = 0.5
 _SHARE_OF_COVER = 0.75

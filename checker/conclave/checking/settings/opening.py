@@ -12,14 +12,14 @@ from conclave.base.open_time import CannotOpen, Ranges, TooWide
 from conclave.checking.adapters.explorer.obsolete_proof import find_obsolete
 from conclave.checking.adapters.explorer.zones.check import require_exact_stalls
 from conclave.checking.sizing import enlarge_after_overflow, guess_first_sizes
-from conclave.deciding.sizes.unrolling import reject_open_iteration
-from conclave.deciding.time_method import time_method
 from conclave.engines.settings.parametric import ParametricAutomaton
 from conclave.engines.zones.space import ZoneSpace
 from conclave.engines.zones.undecided import Undecided
 from conclave.language.model import Model
 from conclave.language.timeouts.open_ranges import check_ranges, may_be_duration
 from conclave.language.timeouts.waits import has_phases
+from conclave.questions.sizes.unrolling import reject_open_iteration
+from conclave.questions.time_method import time_method
 from conclave.semantics.requests.request import Request
 from conclave.semantics.traces.trace import Trace
 

@@ -17,13 +17,12 @@ from conclave.base.work import Allowance, remaining_work, spending, unmetered
 from conclave.base.worker import Worker, wait_for_message
 from conclave.checking.run_engine import run_engine
 from conclave.checking.settings.scope import covered_runs
-from conclave.deciding.asking.extras import without_new_proofs
-from conclave.deciding.asking.serialization import from_bytes, to_bytes
 from conclave.diagnosing.hints.idle_parameters import with_idle_parameters
 from conclave.language.data.variant import copy_model
 from conclave.language.diagnostics.warnings import ModelWarning
 from conclave.language.model import Model
 from conclave.language.units import time_unit_of
+from conclave.questions.extras import without_new_proofs
 from conclave.refuting.saved.replaying import replay_saved
 from conclave.refuting.saved.saved_run import SavedRun, has_counterexample, save
 from conclave.semantics.interpreter.subject import Traits
@@ -33,6 +32,7 @@ from conclave.semantics.results.covering import shared_cutoffs
 from conclave.semantics.results.cutoffs import Cutoff
 from conclave.semantics.results.engine_names import AUTO
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
+from conclave.workers.serialization import from_bytes, to_bytes
 
 Setting = tuple[Fraction, ...]
 

@@ -5,9 +5,8 @@ from dataclasses import replace
 
 from conclave.base.form_text import form_text
 from conclave.base.text import Summarized
+from conclave.checking.further.assumed_timing import assumption_on_outages, assumptions_on_links
 from conclave.checking.settings.standstills import may_stop_anywhere
-from conclave.deciding.cutoffs import cutoffs_of
-from conclave.deciding.timing.assumptions import assumption_on_outages, assumptions_on_links
 from conclave.engines.settings.parametric import ParametricAutomaton
 from conclave.language.timeouts.parameters import LONGEST_STALL
 from conclave.semantics.results.assumptions import AssumptionKind, describe_delays
@@ -15,6 +14,7 @@ from conclave.semantics.results.cutoffs import Cutoff
 from conclave.semantics.results.limits import Limit
 from conclave.semantics.results.scope_text import describe_runs, summarize_runs
 from conclave.semantics.results.verdict import Run
+from conclave.verdicts.cutoffs import cutoffs_of
 
 _ABOUT_LINKS = (AssumptionKind.LATENCY, AssumptionKind.SLOW_LINKS, AssumptionKind.LONGEST_STALL)
 _ABOUT_DELAYS = (AssumptionKind.DELAY, AssumptionKind.NOT_MODELED)

@@ -15,8 +15,6 @@ from conclave.checking.dispatch import dispatch
 from conclave.checking.run_engine import run_engine
 from conclave.checking.settings.question import SettingsQuestion
 from conclave.checking.settings.replaying import Replay
-from conclave.deciding.asking.follow_up import Ask
-from conclave.deciding.asking.search import search
 from conclave.engines.settings.failover import Failover
 from conclave.engines.settings.formula import Condition
 from conclave.engines.settings.parametric import ParametricAutomaton
@@ -24,6 +22,8 @@ from conclave.engines.settings.polytope import Setting, point_of
 from conclave.engines.settings.samples import Border, borders, round_setting
 from conclave.engines.settings.summary import Summary
 from conclave.language.data.variant import copy_model
+from conclave.questions.follow_up import Ask
+from conclave.questions.search import search
 from conclave.semantics.requests.forecast import SearchHistory
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import AUTO, EXPLORER

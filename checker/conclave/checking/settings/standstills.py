@@ -9,13 +9,13 @@ from fractions import Fraction
 
 from conclave.base.open_time import LinearForm, value_at
 from conclave.checking.settings.spot_checks import SpotChecks
-from conclave.deciding.timing.urgency import prompt_rules
 from conclave.engines.settings.cover import Cover
 from conclave.engines.settings.formula import Condition
 from conclave.engines.settings.oracle import Kind
 from conclave.engines.settings.parametric import ParametricAutomaton
 from conclave.engines.settings.polytope import Face, Setting, setting_of
 from conclave.engines.settings.shares import spread
+from conclave.verdicts.timing.urgency import prompt_rules
 
 Deadlines = frozenset[LinearForm]
 

@@ -2,10 +2,10 @@
 
 from collections.abc import Iterator
 
-from conclave.deciding.knowledge.assumptions import compile_small
 from conclave.language.faults.clocks import Clocks
 from conclave.language.model import Model
 from conclave.semantics.compiler.access_log import AccessLog, Call
+from conclave.verdicts.knowledge.assumptions import compile_small
 
 
 def clocks_read(model: Model) -> set[str]:

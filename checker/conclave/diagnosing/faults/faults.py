@@ -14,8 +14,6 @@ from itertools import combinations
 from typing import Any
 
 from conclave.base.errors import NoEffect, TooManyNodes, UsageError
-from conclave.deciding.questions import default_timing
-from conclave.deciding.time_method import time_method
 from conclave.language.classes.bytecode import declaration_dependencies
 from conclave.language.classes.marks import mark_value
 from conclave.language.classes.referenced_names import names_in, reachable_names
@@ -44,6 +42,8 @@ from conclave.language.timeouts.suspend_parameters import SUSPENDS, has_suspend_
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import longest_waits, own_timers
 from conclave.language.timers import has_instants
+from conclave.questions.time_method import time_method
+from conclave.semantics.requests.questions import default_timing
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.scope_text import belongs_to_environment
 

@@ -12,7 +12,6 @@ from functools import cached_property
 from conclave.base.commands import command_line
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.extras import extra
-from conclave.deciding.questions import default_timing
 from conclave.diagnosing.faults.faults import (
     CLOCK_RATE,
     CLOCK_SKEW,
@@ -37,6 +36,7 @@ from conclave.language.timeouts.rates import DRIFT_RATE
 from conclave.language.timeouts.waits import has_phases
 from conclave.language.timers import has_instants
 from conclave.semantics.interpreter.subject import Traits
+from conclave.semantics.requests.questions import default_timing
 from conclave.semantics.results.advisor import Advisor
 from conclave.semantics.results.assumptions import DEFAULT_START
 from conclave.semantics.results.engine_names import EVERY_N
@@ -246,7 +246,7 @@ def _start_window(model: Model) -> dict[str, str]:
         return {}
     nodes = range(model.parameters["n"])
     are_linked = any(links.has_link(i, j) for links in model.networks.values() for i in nodes for j in nodes)
-    from conclave.deciding.timing.common_start import assumed_start
+    from conclave.verdicts.timing.common_start import assumed_start
 
     return {} if are_linked or DEFAULT_START not in assumed_start(model) else _shown(model, STAGGERED_START)
 

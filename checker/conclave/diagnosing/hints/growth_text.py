@@ -14,7 +14,6 @@ from conclave import language
 from conclave.base.numerals import plural
 from conclave.base.stopwatch import COMPILATION, REDUCTIONS, seconds_in
 from conclave.base.text import Text
-from conclave.deciding.asking.unknown import NO_STALLS, SMALLER
 from conclave.language.classes.bound_rules import Expiry
 from conclave.language.data.lifted_bounds import chosen_bounds
 from conclave.language.data.types import MapType
@@ -24,6 +23,7 @@ from conclave.language.rules import Pace, RuleKind
 from conclave.language.timeouts.budget import AnyTiming, budget_of
 from conclave.language.timeouts.parameters import SLOW_LINKS
 from conclave.language.timeouts.timing import timing_of
+from conclave.questions.unknown import NO_STALLS, SMALLER
 from conclave.refuting.growth.pumping import Pump
 from conclave.semantics.interpreter.number_slots import number_slots
 from conclave.semantics.interpreter.subject import Traits

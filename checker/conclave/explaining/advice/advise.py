@@ -4,19 +4,19 @@ from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import replace
 
+from conclave.base import budgets
 from conclave.base.deadline import Cause, OutOfTime, under_deadline
 from conclave.base.errors import ConclaveError
 from conclave.base.work import Allowance, spending
-from conclave.deciding import budgets
-from conclave.deciding.asking.extras import with_overtime
-from conclave.deciding.asking.runner import Runner
 from conclave.explaining.advice import settings, terms, timing
 from conclave.explaining.advice.suggestion import Suggestion
 from conclave.explaining.advice.trials import AdviceTrial, run_trials
 from conclave.language.timeouts.timing import timing_of
+from conclave.questions.extras import with_overtime
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.statements import in_words
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
+from conclave.workers.runner import Runner
 
 _FOR_OWN_RULES = (timing.break_ties, timing.declare_timeout, terms.declare_term)
 _FOR_ALL_SUBJECTS = (settings.change_setting,)

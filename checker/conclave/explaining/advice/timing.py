@@ -4,8 +4,6 @@ from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from typing import Any
 
-from conclave.deciding.timing.urgency import has_clock
-from conclave.deciding.timing.without_durations import declared_timeouts
 from conclave.engines.liveness.resolve import resolve_atoms
 from conclave.explaining.advice.suggestion import Suggestion
 from conclave.explaining.advice.views import loop_without_draws
@@ -27,6 +25,8 @@ from conclave.semantics.requests.property_selection import select_properties
 from conclave.semantics.results.verdict import Run, Verdict
 from conclave.semantics.traces.trace import Trace
 from conclave.semantics.traces.trace_text import join_with_and
+from conclave.verdicts.timing.urgency import has_clock
+from conclave.verdicts.timing.without_durations import declared_timeouts
 
 
 def is_editable(model: Model) -> bool:

@@ -8,26 +8,26 @@ from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
 
+from conclave.base import budgets
 from conclave.base.deadline import Deadline, GaveUp, interruptible
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.extras import extra
 from conclave.base.work import Allowance, spending, unmetered
 from conclave.checking.run_engine import run_engine
-from conclave.deciding import budgets
-from conclave.deciding.asking.log import recording
-from conclave.deciding.asking.runner import Runner
-from conclave.deciding.questions import FIRST_BUDGET
 from conclave.explaining.advice.suggestion import Suggestion
 from conclave.explaining.shrinking.changes import Change
 from conclave.language.model import Model
 from conclave.language.timeouts.budget import EARLY_TIMEOUTS, budget_of, has_unstated_budget
 from conclave.language.timeouts.timing import timing_of
+from conclave.semantics.requests.questions import FIRST_BUDGET
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.assumptions import AssumptionKind
 from conclave.semantics.results.cutoffs import CutoffKind, describe_cutoffs
 from conclave.semantics.results.trial_results import TrialResult
 from conclave.semantics.results.verdict import Verdict
 from conclave.semantics.traces.trace_text import join_with_and
+from conclave.workers.log import recording
+from conclave.workers.runner import Runner
 
 _NAMED_BY_ADVICE = (AssumptionKind.EARLY_TIMEOUTS, AssumptionKind.TIES_STOP, AssumptionKind.PROMPT)
 """The parameters, ``random=True`` and ``prompt=True`` state these."""

@@ -13,6 +13,7 @@ from math import floor, log10
 
 import numpy as np
 
+from conclave.base import budgets
 from conclave.base.cores import usable_cores
 from conclave.base.deadline import GaveUp, OutOfMemory, check_deadlines
 from conclave.base.errors import ModelMistake, UsageError
@@ -20,12 +21,6 @@ from conclave.base.exact import as_fraction, exact
 from conclave.base.numerals import format_count
 from conclave.base.waiting import Threads
 from conclave.checking.settled_start import from_settled
-from conclave.deciding import budgets
-from conclave.deciding.lifted.lifting import extensible_ranges, lift_by
-from conclave.deciding.questions import with_finer_tick
-from conclave.deciding.sizes.affordable import MAX_CAPACITY
-from conclave.deciding.sizes.unrolling import reject_open_iteration, with_room_for_loops
-from conclave.deciding.time_method import time_method
 from conclave.diagnosing.hints.idle_parameters import idle_in_model, idle_warnings
 from conclave.engines.search.exploration import compile_for_search
 from conclave.engines.search.restored_runs import FullLink
@@ -49,8 +44,13 @@ from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.rules import Pace
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import control_copy, has_phases, longest_waits
+from conclave.questions.lifted.lifting import extensible_ranges, lift_by
+from conclave.questions.sizes.affordable import MAX_CAPACITY
+from conclave.questions.sizes.unrolling import reject_open_iteration, with_room_for_loops
+from conclave.questions.time_method import time_method
 from conclave.refuting.growth.sampling import backlog_of_stalls, with_room_for_nodes
 from conclave.refuting.walks.passed_bounds import passes_bound
+from conclave.semantics.requests.questions import with_finer_tick
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.scope_text import belongs_to_environment
 from conclave.semantics.traces.absolute_counters import absolute_model

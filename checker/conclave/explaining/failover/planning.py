@@ -9,7 +9,6 @@ from typing import Any
 
 from conclave.base.errors import UsageError
 from conclave.base.exact import as_fraction, exact
-from conclave.deciding.asking.fault_kinds import kind_of
 from conclave.engines.zones.failovers import Strike
 from conclave.explaining.failover.experiment import CRASHES, Experiment
 from conclave.explaining.failover.failures import FAILURES
@@ -24,6 +23,7 @@ from conclave.language.properties import Property, TemporalProperty
 from conclave.language.rules import RuleKind
 from conclave.language.timeouts.parameters import LATENCY, SLOW_LINKS
 from conclave.language.timeouts.rates import DRIFT_RATE
+from conclave.questions.fault_kinds import kind_of
 from conclave.semantics.results.election_properties import election_property_names, unclaimed_properties
 from conclave.semantics.results.model_properties import (
     state_properties,

@@ -8,14 +8,13 @@ from collections.abc import Collection, Iterator
 from dataclasses import replace
 from math import inf
 
+from conclave.base import budgets
 from conclave.base.deadline import ENDINGS, Cause, Deadline, interruptible
 from conclave.base.errors import ConclaveError, UsageError
 from conclave.base.numerals import plural
 from conclave.base.stopwatch import activity
 from conclave.base.text import Text
 from conclave.base.work import Allowance, spending
-from conclave.deciding import budgets
-from conclave.deciding.asking.log import asking_all
 from conclave.explaining.several.barred_search import search_without, uses_in
 from conclave.explaining.several.minimal_sets import MinimalSets
 from conclave.explaining.shrinking.simplification import simplify_traces, sliced
@@ -31,6 +30,7 @@ from conclave.semantics.results.verdict import Counterexample, Counterexamples, 
 from conclave.semantics.traces.absolute_counters import with_absolute_counters
 from conclave.semantics.traces.trace import Trace
 from conclave.semantics.traces.trace_text import join_with_and
+from conclave.workers.log import asking_all
 
 _ROUND_FACTOR = 8
 _OF_ONE_SEARCH = ("checkpoint", "cluster", "disk")

@@ -3,6 +3,7 @@
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 
+from conclave.base import budgets
 from conclave.base.deadline import GaveUp, under_deadline
 from conclave.base.extras import extra
 from conclave.base.work import (
@@ -15,7 +16,6 @@ from conclave.base.work import (
     spending,
     unmetered,
 )
-from conclave.deciding import budgets
 from conclave.language.model import Model
 from conclave.semantics.interpreter.interpreter import LIVE_STEPS
 from conclave.semantics.interpreter.subject import Traits

@@ -5,10 +5,10 @@ from collections import Counter
 from contextlib import suppress
 
 from conclave.base.errors import ConclaveError
-from conclave.deciding.asking.fault_kinds import kind_of
 from conclave.explaining.shrinking.changes import Change
 from conclave.language.params import UNLIMITED
 from conclave.language.rules import RuleKind
+from conclave.questions.fault_kinds import kind_of
 from conclave.semantics.requests.property_selection import select_properties
 from conclave.semantics.traces.trace import Trace
 

@@ -9,9 +9,9 @@ from contextlib import suppress
 from dataclasses import replace
 
 from conclave.base.errors import ModelFault
-from conclave.deciding.asking.simplest import is_long_lasso, is_much_shorter
 from conclave.explaining.shrinking.variant_search import VariantSearch
 from conclave.language.model import State
+from conclave.questions.simplest import is_long_lasso, is_much_shorter
 from conclave.refuting.saved.judging import NoViolation, judge
 from conclave.semantics.results.trial_results import TrialResult
 from conclave.semantics.results.verdict import Outcome, Verdict

@@ -13,9 +13,6 @@ from typing import TYPE_CHECKING
 from conclave.base.deadline import Deadline, GaveUp, check_deadlines, interruptible
 from conclave.base.errors import ConclaveError, ModelFault
 from conclave.base.extras import extra
-from conclave.deciding.asking.backstops import with_backstop_notes
-from conclave.deciding.asking.extras import without_new_proofs
-from conclave.deciding.asking.simplest import keeps_its_length
 from conclave.engines.liveness.resolve import resolve_atoms
 from conclave.explaining.shrinking.diagnosis import Diagnosis
 from conclave.explaining.shrinking.effort import Effort
@@ -29,6 +26,9 @@ from conclave.language.model import Model
 from conclave.language.properties import Property, Scope, TemporalProperty
 from conclave.language.timeouts.parameters import given_delays
 from conclave.language.timeouts.rates import drift_rate_of
+from conclave.questions.backstops import with_backstop_notes
+from conclave.questions.extras import without_new_proofs
+from conclave.questions.simplest import keeps_its_length
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.property_selection import select_properties
 from conclave.semantics.results.advisor import Advisor
@@ -208,7 +208,7 @@ class _Presentation:
             prop = self._states[verdict.property]
             return replace(verdict, reason=why_refuted(prop, trace, verdict.is_shortest, steps))
         if verdict.property in self._temporal and not Traits.of(trace.model).has_live_runs:  # these name their wait
-            from conclave.deciding.violations import describe_violation  # it imports NumPy
+            from conclave.verdicts.violations import describe_violation  # it imports NumPy
 
             return replace(verdict, reason=describe_violation(trace, *self._temporal[verdict.property], steps))
         return verdict
@@ -432,7 +432,7 @@ def _reorder_safety(verdict: Verdict, trace: Trace, prop: Property) -> Verdict:
 
 def _reorder_lasso(verdict: Verdict, trace: Trace, prop: TemporalProperty, formula: Formula) -> Verdict:
     """Reorder a lasso and rewrite its reason, which refers to steps by number."""
-    from conclave.deciding.violations import describe_violation  # it imports NumPy
+    from conclave.verdicts.violations import describe_violation  # it imports NumPy
 
     if is_ctl(formula) and len(joined := with_waits(trace)) < len(trace):
         return replace(verdict, trace=joined, reason=describe_violation(joined, prop, formula))

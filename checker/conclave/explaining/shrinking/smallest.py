@@ -3,7 +3,7 @@
 Deleting steps is cheap, but stays close to the given run. So ``shrink`` also searches variants of the model that
 allow fewer faults, and starts again from any counterexample that it finds there and can replay in the original. A run
 that is known to be a shortest one stays, since suites record its length; the ``Diagnosis`` then says which of its
-faults a longer run does without. Only a run that avoids its stall replaces it (``deciding/asking/simplest.py``).
+faults a longer run does without. Only a run that avoids its stall replaces it (``questions/simplest.py``).
 """
 
 from collections import Counter
@@ -12,8 +12,7 @@ from contextlib import suppress
 from dataclasses import replace
 from functools import partial
 
-from conclave.deciding.asking.simplest import has_stall, is_simpler, keeps_its_length
-from conclave.deciding.budgets import SHRINKING_STEPS
+from conclave.base.budgets import SHRINKING_STEPS
 from conclave.explaining.shrinking.diagnosis import Diagnosis
 from conclave.explaining.shrinking.fault_counts import count_faults, limited_to, lower_counts
 from conclave.explaining.shrinking.long_lassos import shorter_with_fewer_nodes, without_detours
@@ -21,6 +20,7 @@ from conclave.explaining.shrinking.settling import beginning_of
 from conclave.explaining.shrinking.timing_trials import NO_STALL, describe_change, try_better_timing
 from conclave.explaining.shrinking.variant_search import VariantSearch
 from conclave.language.timeouts.parameters import SLOW_LINKS
+from conclave.questions.simplest import has_stall, is_simpler, keeps_its_length
 from conclave.refuting.saved.judging import NoViolation, judge
 from conclave.refuting.saved.replaying import replay_saved
 from conclave.refuting.saved.saved_run import save

@@ -3,6 +3,7 @@
 from collections.abc import Sequence
 from contextlib import suppress
 
+from conclave.base import budgets
 from conclave.base.deadline import Deadline, GaveUp, interruptible
 from conclave.base.errors import ConclaveError
 from conclave.base.stack import call_on_large_stack
@@ -10,8 +11,6 @@ from conclave.base.work import Allowance, spending
 from conclave.checking.dispatch import dispatch
 from conclave.checking.run_engine import run_engine
 from conclave.checking.settled_start import from_settled
-from conclave.deciding import budgets
-from conclave.deciding.asking.log import recording
 from conclave.explaining.shrinking.changes import Change
 from conclave.language.model import Model
 from conclave.language.timeouts.timing import timing_of
@@ -22,6 +21,7 @@ from conclave.semantics.requests.request import Request
 from conclave.semantics.requests.simulation_options import RUNS
 from conclave.semantics.results.engine_names import EXPLORER, SIMULATE
 from conclave.semantics.results.verdict import Verdict
+from conclave.workers.log import recording
 
 _MEMORY = 256 << 20
 

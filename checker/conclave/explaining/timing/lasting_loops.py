@@ -9,10 +9,9 @@ from dataclasses import replace
 
 import numpy as np
 
+from conclave.base import budgets
 from conclave.base.deadline import GaveUp, under_deadline
 from conclave.base.work import Allowance, spending, unmetered
-from conclave.deciding import budgets
-from conclave.deciding.time_method import Drift, time_method
 from conclave.engines.liveness.resolve import resolve_atoms
 from conclave.engines.search.exploration import compile_for_search
 from conclave.engines.zones.audit import search_after
@@ -28,6 +27,7 @@ from conclave.language.election import Election, has_leaders
 from conclave.language.formulas.formula import Formula, atom
 from conclave.language.formulas.negation_normal_form import to_nnf
 from conclave.language.timeouts.waits import control_copy, has_phases
+from conclave.questions.time_method import Drift, time_method
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.native.compiled import compile_native
 from conclave.semantics.requests.request import Request

@@ -7,12 +7,12 @@ module tries it: it moves each stored instant a tick later, and sees whether the
 from contextlib import suppress
 
 from conclave.base.errors import ModelFault
-from conclave.deciding.timing.stored_readings import StoredReading, stored_readings
 from conclave.language.instants import map_instants
 from conclave.language.model import Model, State
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.interpreter.timer_waits import leadership
 from conclave.semantics.traces.trace import Trace, TraceStep
+from conclave.verdicts.timing.stored_readings import StoredReading, stored_readings
 
 
 def origin_of_passed_instant(interpreter: Interpreter, trace: Trace, wait: TraceStep) -> tuple[int, str] | None:

@@ -3,7 +3,7 @@
 A suspended node counts as paused, so it takes no steps. In a model without durations, it wakes up at any time.
 
 With durations, a suspend has one of a few fixed *lengths*, since zones cannot stop a clock for an unknown time. Waking
-then shifts the node's clocks by a constant. ``deciding/suspend_lengths.py`` names the lengths, and adds more.
+then shifts the node's clocks by a constant. ``verdicts/suspend_lengths.py`` names the lengths, and adds more.
 
 * A monotonic clock shows its hidden clock, which never stops, less the total of the node's suspends. During a suspend,
   it shows the reading with which that began.

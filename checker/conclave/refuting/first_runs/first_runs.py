@@ -8,18 +8,12 @@ from collections.abc import Callable, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field
 
+from conclave.base import budgets
 from conclave.base.deadline import OutOfTime, interruptible
 from conclave.base.errors import ModelFault, ModelMistake
 from conclave.base.numerals import plural
 from conclave.base.stopwatch import activity
 from conclave.base.work import unmetered
-from conclave.deciding import budgets
-from conclave.deciding.asking.ahead import Job, JobsAhead, key_of
-from conclave.deciding.asking.ledger import is_finding, report_finding
-from conclave.deciding.asking.log import PlanEntry, asking, logged
-from conclave.deciding.asking.simplest import is_much_shorter
-from conclave.deciding.evidence import Carries, Evidence, RelatedAnswer, SimplerRun
-from conclave.deciding.time_method import Drift, method_of_timed_runs
 from conclave.language.classes.bytecode import is_user_class
 from conclave.language.data.lifted_bounds import is_lifted, is_widened
 from conclave.language.data.sizes import INT_SIZE, Size, open_sizes
@@ -27,11 +21,17 @@ from conclave.language.data.variant import variant_of
 from conclave.language.election import has_leaders
 from conclave.language.model import Model
 from conclave.language.timeouts.timing import timing_of
+from conclave.questions.ahead import Job, JobsAhead, key_of
+from conclave.questions.ledger import is_finding, report_finding
+from conclave.questions.simplest import is_much_shorter
+from conclave.questions.time_method import Drift, method_of_timed_runs
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import AUTO, EXPLORER, SIMULATE
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
+from conclave.verdicts.evidence import Carries, Evidence, RelatedAnswer, SimplerRun
+from conclave.workers.log import PlanEntry, asking, logged
 
 _NAME = "first runs"
 _FEW_NODES = 3

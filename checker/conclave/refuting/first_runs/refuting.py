@@ -7,14 +7,14 @@ from functools import partial
 from random import Random
 from typing import Any
 
+from conclave.base import budgets
 from conclave.base.errors import ModelFault, UsageError
-from conclave.deciding import budgets
-from conclave.deciding.sizes.saturation import with_real_runs
 from conclave.engines.counterexamples.confirm import counts_steps
 from conclave.engines.liveness.resolve import resolve_atoms
 from conclave.language.formulas.formula import Formula, atoms_of, is_ctl
 from conclave.language.properties import NO_MODEL_ERROR, Property, Scope, TemporalProperty
 from conclave.language.timers import has_instants
+from conclave.questions.sizes.saturation import with_real_runs
 from conclave.refuting.clocks.real_runs import is_due_to_rounding
 from conclave.refuting.saved.judging import NoViolation, judge
 from conclave.refuting.saved.replaying import replay_saved

@@ -9,8 +9,8 @@ from collections.abc import Mapping
 from contextlib import suppress
 from random import Random
 
+from conclave.base import budgets
 from conclave.base.errors import ModelFault
-from conclave.deciding import budgets
 from conclave.language.data.sizes import INT_SIZE, Size, open_sizes, with_large_sizes
 from conclave.language.data.types import Plain
 from conclave.language.model import Model

@@ -46,7 +46,7 @@ SHORT_CLIMB = 1 << 10
 """A number that ends by then gets no bound. The widest limits that a check tries by itself get as far."""
 
 # A pump that is missed costs searches with ever larger sizes. A false one makes a finite model unknown, which
-# ``tests/deciding/sizes/test_distant_limits.py`` guards against. No benchmark measures these values.
+# ``tests/questions/sizes/test_distant_limits.py`` guards against. No benchmark measures these values.
 
 PUMP_ITERATIONS = 100
 """A loop is executed this often before it is extrapolated. With less, more loops that end are taken for pumps."""

@@ -10,9 +10,9 @@ from collections.abc import Iterator
 from contextlib import suppress
 from itertools import chain, islice
 
+from conclave.base import budgets
 from conclave.base.deadline import check_deadlines
 from conclave.base.errors import ModelFault, ModelMistake
-from conclave.deciding import budgets
 from conclave.language.data.sizes import (
     INITIAL_SIZE,
     INTERPRETER_CAPACITY,

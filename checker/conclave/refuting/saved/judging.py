@@ -4,7 +4,6 @@ from contextlib import suppress
 from dataclasses import replace
 
 from conclave.base.errors import ModelFault
-from conclave.deciding import violations
 from conclave.engines.counterexamples.confirm import (
     Observer,
     premise_of,
@@ -25,6 +24,7 @@ from conclave.semantics.traces.random_loops import needs_trap, repeats_ties
 from conclave.semantics.traces.replay import ReplayError
 from conclave.semantics.traces.replayer import Replayer
 from conclave.semantics.traces.trace import Trace, with_inner_states
+from conclave.verdicts import violations
 
 _MAX_STATES = 300
 """So many states after the end of a run are searched for a goal that has to stay reachable."""

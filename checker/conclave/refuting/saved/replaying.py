@@ -16,8 +16,6 @@ from conclave.base.deadline import Cause
 from conclave.base.errors import ModelFault
 from conclave.base.numerals import plural
 from conclave.base.stack import call_on_large_stack
-from conclave.deciding.lifted.lifting import TypeTooSmall, extensible_capacities, extensible_ranges, lift
-from conclave.deciding.questions import further_questions, has_default_stall, with_longer_stall
 from conclave.engines.liveness.resolve import resolve_atoms
 from conclave.language.data.counters import ignoring_dead_counters, with_dead_counters_of
 from conclave.language.data.sizes import INFINITE_SIZE, INT_SIZE, Overflow, SizesTooLarge, resized
@@ -25,6 +23,7 @@ from conclave.language.data.types import OutOfRange
 from conclave.language.model import Model
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import without_fine_ticks
+from conclave.questions.lifted.lifting import TypeTooSmall, extensible_capacities, extensible_ranges, lift
 from conclave.refuting.clocks.real_runs import is_due_to_rounding
 from conclave.refuting.saved.following import Followed, follow
 from conclave.refuting.saved.judging import NoViolation, OpenLoop, Undecided, judge
@@ -38,6 +37,7 @@ from conclave.refuting.walks.wider_bounds import is_spurious
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.property_selection import select_properties
+from conclave.semantics.requests.questions import further_questions, has_default_stall, with_longer_stall
 from conclave.semantics.results.limits import Limit, LimitKind, describe_bounds
 from conclave.semantics.results.verdict import Run, Stop, Verdict
 from conclave.semantics.traces.absolute_counters import absolute_model

@@ -5,7 +5,6 @@ from math import ceil
 
 from conclave.base.exact import Time, exact_text
 from conclave.base.text import join_sentences
-from conclave.deciding.questions import longest_stall
 from conclave.language.model import Model
 from conclave.language.rules import Pace
 from conclave.language.timeouts.timing import timing_of
@@ -14,6 +13,7 @@ from conclave.refuting.saved.replaying import replay_saved
 from conclave.refuting.saved.saved_run import TIME, SavedRun, SavedStep, save, saved_step
 from conclave.refuting.saved.times import saved_ticks
 from conclave.semantics.interpreter.interpreter import Interpreter
+from conclave.semantics.requests.questions import longest_stall
 from conclave.semantics.results.verdict import Outcome, Run, Verdict
 from conclave.semantics.traces.trace import Trace
 

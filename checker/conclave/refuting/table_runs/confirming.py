@@ -4,8 +4,8 @@ from collections.abc import Mapping
 from contextlib import suppress
 from dataclasses import replace
 
+from conclave.base import budgets
 from conclave.base.errors import ModelFault, UsageError
-from conclave.deciding import budgets
 from conclave.language.data.sizes import SizesTooLarge, open_sizes, resized
 from conclave.language.model import Model, State
 from conclave.refuting.first_runs.refuting import Refuter, found_by_runs

@@ -118,7 +118,7 @@ def _length(run: TableRun) -> int:
 
 
 def _cost(run: TableRun) -> tuple[int, int, bool, int]:
-    """As in ``deciding/asking/simplest.py``. A wait is a step, too."""
+    """As in ``questions/simplest.py``. A wait is a step, too."""
     times = [0, *(time for time, _, _, _ in run.steps[: _length(run)])]
     waits = sum(earlier != later for earlier, later in pairwise(times))
     return run.faults, run.stalls, run.ending is Ending.GROWING_LOOP, _length(run) + waits

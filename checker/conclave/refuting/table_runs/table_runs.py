@@ -10,17 +10,16 @@ from dataclasses import replace
 from functools import partial
 from random import Random
 
+from conclave.base import budgets
 from conclave.base.coroutine import end_turn
 from conclave.base.deadline import check_deadlines
 from conclave.base.work import Tally, spending
-from conclave.deciding import budgets
-from conclave.deciding.asking.log import new_entry, record
-from conclave.deciding.lifted.lifting import lift
 from conclave.engines.tables.layout import Unfit as Unfit
 from conclave.engines.tables.layout import layout_of
 from conclave.engines.tables.tables import Letter, Local, NodeTables
 from conclave.language.data.sizes import INITIAL_SIZE, INT_SIZE, NEGATIVE_INT_SIZE
 from conclave.language.properties import NO_MODEL_ERROR
+from conclave.questions.lifted.lifting import lift
 from conclave.refuting.first_runs.refuting import invariants_of, predicates_in, refutable_claims
 from conclave.refuting.table_runs.confirming import as_saved, confirmed, proved
 from conclave.refuting.table_runs.observations import Observations, Position
@@ -37,6 +36,7 @@ from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome, Verdict
 from conclave.semantics.results.weaker import Trial, TrialKind
 from conclave.semantics.traces.widened_model import embed_state
+from conclave.workers.log import new_entry, record
 
 TABLES = "tables"
 """What ``--plan`` calls the engine."""

@@ -11,19 +11,19 @@ from functools import partial
 from conclave.base.deadline import Cause, GaveUp, interruptible
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.work import Allowance, spending
-from conclave.deciding.asking.backstops import doubts_after, with_backstop_notes
-from conclave.deciding.asking.follow_up import follow_up, widening_work, with_limits_of
-from conclave.deciding.asking.search import Check, search
-from conclave.deciding.evidence import Carries, CutShort, Evidence, RelatedAnswer
 from conclave.language.data.variant import copy_model, variant_of
 from conclave.language.election import Election
 from conclave.language.properties import Scope
 from conclave.language.timeouts.parameters import SLOW_LINKS
+from conclave.questions.backstops import doubts_after, with_backstop_notes
+from conclave.questions.follow_up import follow_up, widening_work, with_limits_of
+from conclave.questions.search import Check, search
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.cutoffs import CutoffKind
 from conclave.semantics.results.notes import BackstopNote
 from conclave.semantics.results.outage import TIME_LIMIT
 from conclave.semantics.results.verdict import Run
+from conclave.verdicts.evidence import Carries, CutShort, Evidence, RelatedAnswer
 
 
 def start_silent_link(check: Check) -> None:

@@ -9,12 +9,8 @@ from contextlib import suppress
 from dataclasses import replace
 from typing import NamedTuple
 
+from conclave.base import budgets
 from conclave.base.errors import ModelFault
-from conclave.deciding import budgets
-from conclave.deciding.lifted.unbounded_copy import unbounded_copy
-from conclave.deciding.sizes.growing_numbers import growing_numbers
-from conclave.deciding.sizes.saturation import CannotSaturate, with_real_numbers, with_real_runs
-from conclave.deciding.violations import confirm_violation, formula_errors
 from conclave.engines.liveness.resolve import resolve_atoms
 from conclave.engines.search.restored_runs import FullLink
 from conclave.engines.search.search import NoConcreteRun
@@ -26,6 +22,9 @@ from conclave.language.data.sizes import INT_SIZE, resized, size_overrides
 from conclave.language.formulas.formula import Formula
 from conclave.language.model import Model
 from conclave.language.properties import TemporalProperty
+from conclave.questions.lifted.unbounded_copy import unbounded_copy
+from conclave.questions.sizes.growing_numbers import growing_numbers
+from conclave.questions.sizes.saturation import CannotSaturate, with_real_numbers, with_real_runs
 from conclave.refuting.saved.replaying import replay_saved
 from conclave.refuting.saved.saved_run import save
 from conclave.semantics.interpreter.gaps import Gaps
@@ -35,6 +34,7 @@ from conclave.semantics.results.verdict import Outcome, Run, Verdict, VerdictBui
 from conclave.semantics.traces.random_loops import refutable_by_one_run
 from conclave.semantics.traces.replay import ReplayError
 from conclave.semantics.traces.starved_timeouts import describe_starvation
+from conclave.verdicts.violations import confirm_violation, formula_errors
 
 Claim = tuple[TemporalProperty, Formula]
 

@@ -1,4 +1,4 @@
-"""Walks in the lifted model (``deciding/lifted/``), which ignores its bounds, and has too many states to search.
+"""Walks in the lifted model (``questions/lifted/``), which ignores its bounds, and has too many states to search.
 
 Start with ``look.py``. It takes the walks, on which ``bad_states.py``, ``bad_prefixes.py`` and ``loops.py`` look for
 violations that are not spurious (``wider_bounds.py``). ``findings.py`` confirms and words what they find.

@@ -8,10 +8,10 @@ from dataclasses import replace
 from itertools import combinations
 
 from conclave.base.errors import Disabled
-from conclave.deciding.lifted.number_parameters import chooses_numbers, has_numbers
 from conclave.language.data.types import IntType, OptionalType, Plain, RecordType, Type
 from conclave.language.model import Model, Rule, State
 from conclave.language.steps import Step
+from conclave.questions.lifted.number_parameters import chooses_numbers, has_numbers
 from conclave.refuting.walks.linear_numbers import MixedLines, NotLinear, Validity, linear
 from conclave.semantics.interpreter.interpreter import Interpreter
 

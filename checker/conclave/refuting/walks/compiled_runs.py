@@ -7,15 +7,14 @@ from collections.abc import Collection, Iterator, Mapping
 from functools import cache
 from random import Random
 
+from conclave.base import budgets
 from conclave.base.errors import ModelMistake
-from conclave.deciding import budgets
-from conclave.deciding.asking.ahead import Job, key_of
-from conclave.deciding.asking.log import logged
-from conclave.deciding.lifted.lifting import lift_by
 from conclave.engines.search.random_walk import Walker
 from conclave.engines.search.shrinking import replay_labels, shrink
 from conclave.language.data.initial_values import InitialKind
 from conclave.language.model import Model
+from conclave.questions.ahead import Job, key_of
+from conclave.questions.lifted.lifting import lift_by
 from conclave.refuting.walks.stepper import OutOfWork
 from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.compiler.meter import WORK_PER_SECOND, Meter
@@ -24,6 +23,7 @@ from conclave.semantics.native.compiled import FEW_LABELS, compile_native
 from conclave.semantics.requests.property_selection import select_properties
 from conclave.semantics.traces.trace import Trace
 from conclave.semantics.traces.widened_model import embed_state
+from conclave.workers.log import logged
 
 _ENGINE = "compiled random runs"
 _ROOM = 8

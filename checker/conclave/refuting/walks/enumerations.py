@@ -6,12 +6,12 @@ from collections.abc import Collection, Hashable, Iterator, Mapping
 from contextlib import ExitStack, contextmanager
 from typing import Any
 
-from conclave.deciding.lifted.named_numbers import Named, assign, named_values
 from conclave.language.classes.referenced_names import user_functions
 from conclave.language.data.domains import Domain, Range
 from conclave.language.data.sizes import nested_declarations
 from conclave.language.data.variant import copy_model
 from conclave.language.model import Model
+from conclave.questions.lifted.named_numbers import Named, assign, named_values
 
 
 def _with_nested_ranges(values: list[Named]) -> list[Named]:

@@ -16,19 +16,9 @@ from itertools import islice
 from math import inf
 from random import Random
 
+from conclave.base import budgets
 from conclave.base.deadline import Cause
 from conclave.base.errors import ModelFault
-from conclave.deciding import budgets
-from conclave.deciding.asking.ahead import JobsAhead
-from conclave.deciding.asking.log import logged
-from conclave.deciding.decision import decide
-from conclave.deciding.evidence import (
-    Carries,
-    Evidence,
-    RelatedAnswer,
-)
-from conclave.deciding.lifted.lifting import TypeTooSmall, extensible_capacities, extensible_ranges, lift
-from conclave.deciding.lifted.walks import RANDOM_RUNS, Unbounded, WalkReport, WalksBeyond, walks_key
 from conclave.engines.counterexamples.confirm import counts_steps
 from conclave.engines.liveness.horizon.formulas import has_eventuality, may_have_bad_prefix
 from conclave.engines.liveness.resolve import resolve_atoms
@@ -38,6 +28,9 @@ from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR, Property
 from conclave.language.timeouts.waits import has_fine_ticks
 from conclave.language.timers import has_instants
+from conclave.questions.ahead import JobsAhead
+from conclave.questions.lifted.lifting import TypeTooSmall, extensible_capacities, extensible_ranges, lift
+from conclave.questions.lifted.walks import RANDOM_RUNS, Unbounded, WalkReport, WalksBeyond, walks_key
 from conclave.refuting.walks.bad_prefixes import BadPrefixSearch
 from conclave.refuting.walks.bad_states import BadStateSearch, ViolationSearch
 from conclave.refuting.walks.findings import FindingsBeyond
@@ -53,6 +46,13 @@ from conclave.semantics.results.verdict import Outcome, Run, Verdict
 from conclave.semantics.traces.step_properties import Refinement
 from conclave.semantics.traces.trace import Trace
 from conclave.semantics.traces.widened_model import embed_state, has_bound
+from conclave.verdicts.decision import decide
+from conclave.verdicts.evidence import (
+    Carries,
+    Evidence,
+    RelatedAnswer,
+)
+from conclave.workers.log import logged
 
 # Too little work leaves a ◐ that a walk would have refuted, and too much slows down every check
 # with a horizon. The tests are in ``tests/checking/beyond/``. A value that names none is a judgment, not a measurement.

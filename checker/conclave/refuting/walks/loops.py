@@ -11,7 +11,7 @@ from contextlib import suppress
 from dataclasses import dataclass, replace
 from random import Random
 
-from conclave.deciding import budgets
+from conclave.base import budgets
 from conclave.engines.liveness.graph.step_names import parse_step_names
 from conclave.engines.liveness.horizon.obligations import ProgressObligation, progress_obligations
 from conclave.engines.liveness.ltl.lasso_check import ObservedRun, Position, evaluate

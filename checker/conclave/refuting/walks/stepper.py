@@ -17,7 +17,6 @@ from typing import NamedTuple
 
 from conclave.base.deadline import check_deadlines
 from conclave.base.errors import FailedComputation, ModelFault
-from conclave.deciding.lifted.lifting import check_room
 from conclave.engines.counterexamples.confirm import Observer
 from conclave.engines.search.remembering_interpreter import RememberingInterpreter
 from conclave.language.data.types import Plain
@@ -26,6 +25,7 @@ from conclave.language.model import Model, Rule, State
 from conclave.language.rules import RuleKind
 from conclave.language.steps import Argument, Step
 from conclave.language.timeouts.waits import has_fine_ticks, has_phases, has_waits, tick_of, ticks_of, wait
+from conclave.questions.lifted.lifting import check_room
 from conclave.semantics.interpreter.growth import loop_key, outline_of, shape_of
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.interpreter.waiting import possible_ticks, ticks_to_wait

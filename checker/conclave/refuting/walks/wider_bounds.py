@@ -13,10 +13,6 @@ from itertools import takewhile
 from math import inf
 
 from conclave.base.errors import ConclaveError, ModelFault
-from conclave.deciding import violations
-from conclave.deciding.lifted.named_numbers import Named, named_values, raised, widening_numbers
-from conclave.deciding.lifted.number_parameters import chooses_numbers
-from conclave.deciding.lifted.walks import WALKS
 from conclave.engines.counterexamples.confirm import rules_toward_goal
 from conclave.engines.liveness.resolve import resolve_atoms
 from conclave.language.classes.referenced_names import names_in_user_code
@@ -24,6 +20,9 @@ from conclave.language.formulas.formula import is_ctl
 from conclave.language.model import Model, Rule, State
 from conclave.language.properties import NO_MODEL_ERROR, is_checked_if_enabled
 from conclave.language.steps import Step
+from conclave.questions.lifted.named_numbers import Named, named_values, raised, widening_numbers
+from conclave.questions.lifted.number_parameters import chooses_numbers
+from conclave.questions.lifted.walks import WALKS
 from conclave.refuting.walks.choices import runs_out_of_choices
 from conclave.refuting.walks.enumerations import Enumerations
 from conclave.refuting.walks.passed_bounds import passes_bound
@@ -36,6 +35,7 @@ from conclave.semantics.results.verdict import Outcome, Verdict, VerdictBuilder
 from conclave.semantics.traces.replay import ReplayError, replay
 from conclave.semantics.traces.trace import Trace
 from conclave.semantics.traces.widened_model import embed_state, has_within
+from conclave.verdicts import violations
 
 IsSpurious = Callable[[Walk, int | None], bool]
 """Tests a counterexample, given the start of its loop if it has one."""

@@ -4,12 +4,12 @@ from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import replace
 
+from conclave.base import budgets
 from conclave.base.deadline import Cause
 from conclave.base.errors import ConclaveError
 from conclave.base.stack import call_on_large_stack
 from conclave.base.work import Allowance, spending, unmetered
 from conclave.checking.run_engine import run_engine
-from conclave.deciding import budgets
 from conclave.refuting.saved.replaying import replay_saved
 from conclave.refuting.saved.saved_run import has_counterexample, save
 from conclave.refuting.walks.look import walk_beyond

@@ -18,8 +18,6 @@ from typing import NamedTuple
 
 from conclave.base.errors import ModelMistake
 from conclave.base.numerals import plural
-from conclave.deciding.questions import further_questions
-from conclave.deciding.time_method import time_method
 from conclave.engines.audit.random_runs import RandomRunAudit
 from conclave.language.data.counters import ignoring_dead_counters
 from conclave.language.data.lifted_bounds import chosen_bounds
@@ -33,6 +31,7 @@ from conclave.language.data.sizes import (
 )
 from conclave.language.model import Model
 from conclave.language.timeouts.waits import control_copy
+from conclave.questions.time_method import time_method
 from conclave.regression.comparing.aimed_runs import parting_runs, random_disagreements
 from conclave.regression.comparing.correspondence import differing_variables, embedded_variables, renamed_rules
 from conclave.regression.comparing.difference import BehaviorDifference, EnterTree
@@ -50,6 +49,7 @@ from conclave.regression.comparing.observations import StateObserver, ValueTable
 from conclave.semantics.compiler.number_uses import LongRange, RecordingTerms
 from conclave.semantics.interpreter.random_states import random_initial_state
 from conclave.semantics.native.compiled import compile_native
+from conclave.semantics.requests.questions import further_questions
 from conclave.semantics.traces.trace import Trace
 from conclave.semantics.traces.trace_text import join_with_and
 from conclave.semantics.transitions.expr import Terms

@@ -4,8 +4,8 @@ from dataclasses import replace
 
 from conclave.base.deadline import Cause
 from conclave.base.errors import ModelMistake
-from conclave.deciding.asking.unknown import all_unknown
 from conclave.explaining.shrinking.simplification import simplify_traces
+from conclave.questions.unknown import all_unknown
 from conclave.regression.comparing.difference import BehaviorDifference, EnterTree, VersionChange
 from conclave.regression.suites.deciding import decide
 from conclave.regression.suites.suite import Configuration

@@ -5,7 +5,6 @@ from dataclasses import replace
 
 from conclave.base.numerals import format_count
 from conclave.checking.dispatch import dispatch
-from conclave.deciding.sizes.growing_numbers import growing_numbers
 from conclave.language.data.lifted_bounds import FIRST_BOUND, chosen_bounds, is_saturated
 from conclave.language.data.loop_sizes import with_whole_loops
 from conclave.language.data.sizes import (
@@ -18,6 +17,7 @@ from conclave.language.data.sizes import (
 from conclave.language.data.variant import copy_model, variant_of
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
+from conclave.questions.sizes.growing_numbers import growing_numbers
 from conclave.regression.comparing.difference import EnterTree
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EXPLORER

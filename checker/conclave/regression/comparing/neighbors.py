@@ -11,11 +11,11 @@ from dataclasses import dataclass, replace
 from itertools import chain, zip_longest
 from typing import Any
 
+from conclave.base import budgets
 from conclave.base.deadline import Deadline, GaveUp, interruptible, reraising_ctrl_c
 from conclave.base.errors import ConclaveError, ModelMistake, UsageError
 from conclave.base.work import Allowance, recording_backstops, spending
 from conclave.checking.run_engine import run_engine
-from conclave.deciding import budgets
 from conclave.diagnosing.faults.faults import faults_of
 from conclave.language.faults.skew import SKEW
 from conclave.language.model import Model

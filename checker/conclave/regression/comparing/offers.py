@@ -14,10 +14,10 @@ from typing import Any
 
 from tomlkit.items import Table
 
+from conclave.base import budgets
 from conclave.base.errors import ConclaveError, UsageError
 from conclave.base.replace_file import replace_file
 from conclave.base.version import VERSION
-from conclave.deciding import budgets
 from conclave.language.classes.bytecode import is_user_class
 from conclave.language.model import Model
 from conclave.loading.dependencies import dependencies_of

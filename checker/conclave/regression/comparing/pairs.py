@@ -15,11 +15,11 @@ from itertools import chain
 from os.path import relpath
 from pathlib import Path
 
+from conclave.base import budgets
 from conclave.base.commands import command_line
 from conclave.base.deadline import Deadline
 from conclave.base.errors import ConclaveError, UsageError
 from conclave.base.work import part_of
-from conclave.deciding import budgets
 from conclave.diagnosing.faults.faults import faults_of, in_units_of
 from conclave.explaining.shrinking.simplification import simplify_traces
 from conclave.language.faults.survived import survived_faults

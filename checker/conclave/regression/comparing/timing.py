@@ -14,7 +14,6 @@ from conclave.base.exact import exact_text, with_rounded_times
 from conclave.base.numerals import plural
 from conclave.base.stack import call_on_large_stack
 from conclave.checking.dispatch import dispatch
-from conclave.deciding.questions import FIRST_BUDGET, further_questions
 from conclave.language.model import Model
 from conclave.language.params import UNLIMITED
 from conclave.language.properties import NO_MODEL_ERROR
@@ -32,6 +31,7 @@ from conclave.regression.comparing.growing_numbers import has_growing_numbers
 from conclave.regression.suites.limits import assumptions_of
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.checker import Checker
+from conclave.semantics.requests.questions import FIRST_BUDGET, further_questions
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.assumptions import UNSTORED_KINDS, Assumption, AssumptionKind, gained
 from conclave.semantics.results.engine_names import EXPLORER

@@ -17,6 +17,7 @@ from functools import partial
 from math import inf
 from typing import Any
 
+from conclave.base import budgets
 from conclave.base.deadline import Deadline, GaveUp, interruptible
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.numerals import plural
@@ -24,15 +25,6 @@ from conclave.base.stack import call_on_large_stack
 from conclave.base.work import part_of
 from conclave.checking.further.remarks import limits_duplicates
 from conclave.checking.run_engine import run_engine
-from conclave.deciding import budgets
-from conclave.deciding.questions import (
-    FIRST_BUDGET,
-    asks_about_competition,
-    further_questions,
-    has_default_stall,
-    longest_stall,
-)
-from conclave.deciding.time_method import time_method
 from conclave.explaining.shrinking.simplification import simplify_traces
 from conclave.language.data.loop_sizes import with_whole_loops
 from conclave.language.data.sizes import describe_sizes, open_sizes, size_overrides
@@ -41,6 +33,7 @@ from conclave.language.model import Model
 from conclave.language.timeouts.parameters import LEADER_WITHIN
 from conclave.language.timers import has_instants
 from conclave.language.units import with_unit
+from conclave.questions.time_method import time_method
 from conclave.regression.comparing.beyond_horizon import (
     violations_beyond,
     with_runs_of,
@@ -98,6 +91,13 @@ from conclave.regression.suites.suite import UNTIL, Configuration
 from conclave.semantics.compiler.size_limits import too_many_initial
 from conclave.semantics.interpreter.rebinder import Rebinder
 from conclave.semantics.interpreter.subject import Traits
+from conclave.semantics.requests.questions import (
+    FIRST_BUDGET,
+    asks_about_competition,
+    further_questions,
+    has_default_stall,
+    longest_stall,
+)
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.election_properties import inapplicable_properties
 from conclave.semantics.results.engine_names import AUTO, EVERY_N, EXPLORER, SIMULATE

@@ -19,10 +19,6 @@ from conclave.base.stack import call_on_large_stack
 from conclave.base.work import Total, tallying
 from conclave.checking.engine import engines
 from conclave.checking.run_engine import run_engine
-from conclave.deciding.asking.unknown import all_unknown
-from conclave.deciding.cutoffs import with_cutoffs
-from conclave.deciding.questions import asks_about_competition, has_default_stall
-from conclave.deciding.time_method import needs_eager_steps
 from conclave.diagnosing.faults.faults import Fault, has_timed_links, rules_of, switched_off
 from conclave.diagnosing.hints.idle_parameters import idle_parameters
 from conclave.explaining.shrinking.simplification import simplify_traces
@@ -36,11 +32,14 @@ from conclave.language.timeouts.timing import TooManyTicks
 from conclave.language.timeouts.waits import without_fine_ticks
 from conclave.language.units import time_unit_of
 from conclave.loading.find_model import violated_by_mistake
+from conclave.questions.time_method import needs_eager_steps
+from conclave.questions.unknown import all_unknown
 from conclave.regression.faults.rows import FaultRow, Violation, caveat_of, overall
 from conclave.regression.suites.single_check import has_single_check, single_check, unless_large
 from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.progress import Progress
+from conclave.semantics.requests.questions import asks_about_competition, has_default_stall
 from conclave.semantics.requests.request import Request
 from conclave.semantics.requests.widening import validate_wider
 from conclave.semantics.results.advisor import Advisor
@@ -49,6 +48,7 @@ from conclave.semantics.results.engine_names import AUTO, EXPLORER, SIMULATE
 from conclave.semantics.results.outage import Outage
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict, withheld
 from conclave.semantics.traces.trace_text import format_length
+from conclave.verdicts.cutoffs import with_cutoffs
 
 Renderer = Callable[[Run], Any]
 

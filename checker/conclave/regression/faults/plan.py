@@ -9,18 +9,18 @@ from contextlib import suppress
 from dataclasses import replace
 
 from conclave.base.errors import ConclaveError
-from conclave.deciding.questions import default_timing
-from conclave.deciding.time_method import time_method
 from conclave.diagnosing.faults import faults
 from conclave.diagnosing.faults.faults import NO_FAULT, NO_FURTHER_FAULT, Fault
 from conclave.language.parameter_text import format_title, instantiate
 from conclave.language.timeouts.timing import timing_of
+from conclave.questions.time_method import time_method
 from conclave.regression.faults.job import FaultTableQuestion
 from conclave.regression.faults.rows import FaultRow
 from conclave.regression.faults.trial import SWEEP_SHARE, TICKS_SHARE, Job, RowTrial
 from conclave.semantics.compiler.size_limits import require_size
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.property_selection import select_properties
+from conclave.semantics.requests.questions import default_timing
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.advisor import Advisor
 from conclave.semantics.results.engine_names import AUTO, EXPLORER, SIMULATE

@@ -12,6 +12,7 @@ from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import replace
 
+from conclave.base import budgets
 from conclave.base.channel import Channel
 from conclave.base.cores import usable_cores
 from conclave.base.deadline import Deadline, GaveUp, check_deadlines, interruptible
@@ -20,7 +21,6 @@ from conclave.base.extras import extra
 from conclave.base.scheduler import FIRST_TURN_SECONDS, Scheduler
 from conclave.base.worker import Worker, wait_for_message
 from conclave.checking.isolated_failover import isolated_failover
-from conclave.deciding import budgets
 from conclave.diagnosing.faults import faults
 from conclave.language.parameter_text import instantiate
 from conclave.language.timeouts.timing import timing_of

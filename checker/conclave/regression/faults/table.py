@@ -6,7 +6,6 @@ from dataclasses import replace
 from conclave.base.deadline import Deadline
 from conclave.base.numerals import plural
 from conclave.base.text import Summarized
-from conclave.deciding.questions import default_timing
 from conclave.diagnosing.faults import faults
 from conclave.diagnosing.faults.faults import NO_FURTHER_FAULT
 from conclave.language.diagnostics.warnings import sorted_warnings
@@ -15,6 +14,7 @@ from conclave.regression.faults.job import RECORD
 from conclave.regression.faults.plan import FaultPlan
 from conclave.regression.faults.rows import FaultRow, FaultTable, Violation, telling
 from conclave.regression.faults.trial import RowTrial
+from conclave.semantics.requests.questions import default_timing
 from conclave.semantics.results.verdict import Outcome
 from conclave.systems.programs.program import SHARED_PARTY
 

@@ -16,9 +16,6 @@ from conclave.base.text import Text
 from conclave.checking.engine import engines
 from conclave.checking.run_engine import run_engine
 from conclave.checking.settled_start import from_settled
-from conclave.deciding.cutoffs import with_cutoffs
-from conclave.deciding.decision import revise_limits
-from conclave.deciding.evidence import Widened
 from conclave.engines.smt.effort import INDUCTION
 from conclave.language.diagnostics.warnings import sorted_warnings, warnings_of
 from conclave.language.parameter_text import shown_parameters
@@ -36,6 +33,9 @@ from conclave.semantics.results.covering import withdraw_uncovered
 from conclave.semantics.results.engine_names import AUTO, BDD, EXPLORER, SIMULATE
 from conclave.semantics.results.outage import TIME_LIMIT
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
+from conclave.verdicts.cutoffs import with_cutoffs
+from conclave.verdicts.decision import revise_limits
+from conclave.verdicts.evidence import Widened
 
 RECORDED_ENGINE_SECONDS = 120.0
 """Without ``seconds``, a recorded engine works alone for this long. It might never give up by itself."""

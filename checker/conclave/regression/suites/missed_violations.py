@@ -3,9 +3,9 @@
 from collections.abc import Sequence
 from dataclasses import replace
 
+from conclave.base import budgets
 from conclave.checking.run_engine import run_engine
-from conclave.deciding import budgets
-from conclave.deciding.asking.follow_up import widening_work
+from conclave.questions.follow_up import widening_work
 from conclave.regression.suites.suite import Configuration
 from conclave.semantics.interpreter.rebinder import Rebinder
 from conclave.semantics.requests.request import Request

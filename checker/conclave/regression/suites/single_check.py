@@ -9,10 +9,9 @@ checks begin with the single check. A configuration that has the figures of an e
 from collections.abc import Callable
 from dataclasses import replace
 
+from conclave.base import budgets
 from conclave.base.deadline import Cause
 from conclave.checking.run_engine import run_engine
-from conclave.deciding import budgets
-from conclave.deciding.asking.abandoning import Abandonable
 from conclave.language.model import Model
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import has_fine_ticks
@@ -24,6 +23,7 @@ from conclave.semantics.requests.request import Request
 from conclave.semantics.results.assumptions import Assumption, AssumptionKind
 from conclave.semantics.results.engine_names import AUTO, EXPLORER, SIMULATE
 from conclave.semantics.results.verdict import Run, Stop, Verdict, withheld
+from conclave.workers.abandoning import Abandonable
 
 MAX_EXACT_STATES = 600_000
 """A second or two of search. With more zones than that is worth, the exact search would begin to prove reductions."""

@@ -1,4 +1,4 @@
-"""Which parts of the state the method of a step touches, and where. ``deciding/knowledge/`` reads these logs.
+"""Which parts of the state the method of a step touches, and where. ``verdicts/knowledge/`` reads these logs.
 
 Logging builds no expressions, so it does not change the compiled system.
 """

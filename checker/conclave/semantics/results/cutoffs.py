@@ -1,4 +1,4 @@
-"""The artificial limits of a proof, as its line states them. ``deciding/cutoffs.py`` lists them."""
+"""The artificial limits of a proof, as its line states them. ``verdicts/cutoffs.py`` lists them."""
 
 from collections.abc import Iterable
 from dataclasses import dataclass, field

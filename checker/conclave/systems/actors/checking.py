@@ -28,7 +28,6 @@ from conclave.base.errors import UsageError
 from conclave.base.numerals import format_count
 from conclave.base.text import Summarized, Text
 from conclave.base.work import is_metered
-from conclave.deciding.timing.common_start import assumed_start
 from conclave.language.diagnostics.mistakes import raise_all
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
@@ -55,6 +54,7 @@ from conclave.systems.actors.replay import confirm
 from conclave.systems.actors.tables import TABLES
 from conclave.systems.actors.timelock import withhold_if_time_stops, withholding_untested_results
 from conclave.systems.actors.unreached import unreached_lines
+from conclave.verdicts.timing.common_start import assumed_start
 
 _MODEL_ONLY_FEATURES = {
     "every-n": "can be proved for every number of nodes",

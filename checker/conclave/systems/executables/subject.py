@@ -13,12 +13,12 @@ from typing import TYPE_CHECKING, Any
 
 from conclave.base.deadline import Cause, Deadline
 from conclave.base.errors import ModelFault, UsageError
-from conclave.deciding.asking.unknown import all_unknown
 from conclave.explaining.failover.sampler import Sampler
 from conclave.explaining.failover.subject import Failovers
 from conclave.language.diagnostics.source_positions import class_position
 from conclave.language.model import Model
 from conclave.language.params import UNLIMITED
+from conclave.questions.unknown import all_unknown
 from conclave.semantics.requests.checker import EngineCall
 from conclave.semantics.results.advisor import Advice
 from conclave.semantics.results.engine_names import AUTO, EXPLORER, SIMULATE

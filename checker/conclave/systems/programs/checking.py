@@ -34,11 +34,10 @@ from conclave.base.scheduler import FIRST_TURN_SECONDS, Contender, Scheduler
 from conclave.base.text import Text
 from conclave.base.work import Allowance, remaining_work, spending
 from conclave.base.worker import is_worker, wait_for_message
-from conclave.deciding.asking.unknown import all_unknown
-from conclave.deciding.cutoffs import cutoffs_of
 from conclave.language.isolation import describe_counted_leader
 from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import NO_MODEL_ERROR, Property, TemporalProperty
+from conclave.questions.unknown import all_unknown
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
 from conclave.semantics.requests.simulation_options import BRIEF_RUNS, RUNS, SEED, STEPS
@@ -73,6 +72,7 @@ from conclave.systems.programs.live.driving import Driving
 from conclave.systems.programs.live.replay import Leaderless, LiveViolation, Replayer
 from conclave.systems.programs.live.simulation import MAX_LENGTH, Tally
 from conclave.systems.programs.remarks import with_tiny_tick
+from conclave.verdicts.cutoffs import cutoffs_of
 
 RUN_WORK = 20.0
 """Without a time limit, live runs get so many nominal seconds if nothing else can decide."""

@@ -7,7 +7,6 @@ from typing import TYPE_CHECKING
 from conclave.base.deadline import Cause
 from conclave.base.text import Text
 from conclave.checking.adapters.auto.policy import PortfolioPolicy
-from conclave.deciding.decision import has_run
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import (
     Outcome,
@@ -17,6 +16,7 @@ from conclave.semantics.results.verdict import (
     horizon_of,
     withheld,
 )
+from conclave.verdicts.decision import has_run
 
 if TYPE_CHECKING:
     from conclave.checking.adapters.auto.worker import SerializedVerdict

@@ -18,17 +18,17 @@ from conclave.checking.adapters.symbolic.engine import TRY_PROOFS
 from conclave.checking.beyond.revision import revise_beyond_horizon
 from conclave.checking.dispatch import check_with_open_sizes, search_with_sizes
 from conclave.checking.engine import Engine
-from conclave.deciding.asking.runner import stated_memory
-from conclave.deciding.asking.search import answer
-from conclave.deciding.asking.unknown import all_unknown, memory_note, with_skipped_properties
-from conclave.deciding.time_method import time_method
 from conclave.engines.smt.effort import BOUNDED, INDUCTION
 from conclave.language.timeouts.expansion import active_repairs
 from conclave.language.timeouts.parameters import SLOW_LINKS
+from conclave.questions.search import answer
+from conclave.questions.time_method import time_method
+from conclave.questions.unknown import all_unknown, memory_note, with_skipped_properties
 from conclave.semantics.compiler.size_limits import TOO_MANY_INITIAL, too_many_initial
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import AUTO, EXPLORER
 from conclave.semantics.results.verdict import Run, Stop
+from conclave.workers.runner import stated_memory
 
 SOLVER_SECONDS = 60.0
 """The default of ``--seconds`` if the model has too many initial states for the explorer.

@@ -24,9 +24,8 @@ from conclave.checking.adapters.auto.answers import PortfolioAnswers
 from conclave.checking.adapters.auto.policy import Entrant, PortfolioPolicy, SearchState
 from conclave.checking.adapters.auto.stopping import StopPolicy
 from conclave.checking.engine import engines
-from conclave.deciding.asking.log import new_entry, record
-from conclave.deciding.asking.unknown import all_unknown, out_of_time, ran_out_of_memory
-from conclave.deciding.time_method import time_method
+from conclave.questions.time_method import time_method
+from conclave.questions.unknown import all_unknown, out_of_time, ran_out_of_memory
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
@@ -38,6 +37,7 @@ from conclave.semantics.results.verdict import (
     Stop,
     Verdict,
 )
+from conclave.workers.log import new_entry, record
 
 if TYPE_CHECKING:
     from conclave.checking.adapters.auto.worker import SerializedVerdict

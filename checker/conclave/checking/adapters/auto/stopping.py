@@ -14,8 +14,8 @@ from dataclasses import replace
 from conclave.base.deadline import Cause
 from conclave.checking.adapters.auto.answers import PortfolioAnswers
 from conclave.checking.adapters.auto.policy import PATIENCE_SECONDS, PortfolioPolicy, SearchState
-from conclave.deciding.asking.unknown import STOPPED_AT_VIOLATION, WILL_NOT_FIT, out_of_time
 from conclave.language.timeouts.budget import has_unstated_budget
+from conclave.questions.unknown import STOPPED_AT_VIOLATION, WILL_NOT_FIT, out_of_time
 from conclave.semantics.requests.forecast import Forecast
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request

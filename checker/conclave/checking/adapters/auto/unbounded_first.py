@@ -11,16 +11,16 @@ from dataclasses import replace
 
 from conclave.base.deadline import Cause
 from conclave.base.errors import ModelMistake
-from conclave.deciding.asking.abandoning import Abandonable
-from conclave.deciding.asking.log import asking
-from conclave.deciding.time_method import time_method
 from conclave.language.data.sizes import open_sizes, resized, size_overrides
 from conclave.language.model import Model
+from conclave.questions.time_method import time_method
 from conclave.semantics.requests.forecast import SearchHistory
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.notes import DetailNote
 from conclave.semantics.results.verdict import Run
+from conclave.workers.abandoning import Abandonable
+from conclave.workers.log import asking
 
 _LARGE = 200_000
 """Finding so many states takes less time than compiling the copy. A draft with a bug rarely has more."""
@@ -75,7 +75,7 @@ class UnboundedFirst:
         if self._is_tried or request.deadline.is_over:
             return
         self._is_tried = True
-        from conclave.deciding.lifted.unbounded_copy import unbounded_copy
+        from conclave.questions.lifted.unbounded_copy import unbounded_copy
 
         quiet = request.withholding_verdicts().with_listener(on_progress=self._watch_copy)
         question = quiet.with_tactics(history=self._history)

@@ -11,7 +11,6 @@ from conclave.base.stack import call_on_large_stack
 from conclave.base.worker import Worker
 from conclave.checking.dispatch import dispatch
 from conclave.checking.engine import PortfolioRole
-from conclave.deciding.asking.serialization import from_bytes, to_bytes
 from conclave.engines.bdd.forking import release_managers
 from conclave.language.data.variant import copy_model
 from conclave.language.model import Model
@@ -23,6 +22,7 @@ from conclave.semantics.requests.request import Request
 from conclave.semantics.results.covering import covers
 from conclave.semantics.results.engine_names import BDD, POR
 from conclave.semantics.results.verdict import Outcome, Verdict
+from conclave.workers.serialization import from_bytes, to_bytes
 
 
 @dataclass(frozen=True)

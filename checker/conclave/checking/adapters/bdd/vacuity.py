@@ -3,7 +3,6 @@
 from typing import NamedTuple
 
 from conclave.base.errors import ModelMistake
-from conclave.deciding.violations import formula_errors
 from conclave.engines.bdd.prover import ProofAttempt, Proved
 from conclave.engines.bdd.subject import ProofSubject
 from conclave.engines.bdd.variables import Unsupported
@@ -15,6 +14,7 @@ from conclave.language.formulas.negation_normal_form import to_nnf
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR, Property, Scope, TemporalProperty
 from conclave.semantics.transitions.state_formulas import StateFormulas
+from conclave.verdicts.violations import formula_errors
 
 
 class Vacuity(NamedTuple):

@@ -16,11 +16,8 @@ from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.numerals import plural
 from conclave.base.worker import is_worker
 from conclave.checking.adapters.bdd.vacuity import Vacuity, VacuityCheck, state_vacuity
+from conclave.checking.answers.certificates import save_certificate
 from conclave.checking.engine import timed_run
-from conclave.checking.verdicts.certificates import save_certificate
-from conclave.deciding.asking.in_worker import check_in_worker
-from conclave.deciding.asking.unknown import compilation_stopped, stopped_by
-from conclave.deciding.violations import formula_errors
 from conclave.engines.audit.random_runs import RandomRunAudit
 from conclave.engines.bdd.confirm import ConfirmationScript
 from conclave.engines.bdd.diagrams import BYTES_PER_NODE
@@ -37,6 +34,7 @@ from conclave.language.model import Model
 from conclave.language.network import Order
 from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import NO_MODEL_ERROR, Property, TemporalProperty
+from conclave.questions.unknown import compilation_stopped, stopped_by
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.property_selection import PropertySelection
 from conclave.semantics.requests.request import Request
@@ -55,6 +53,8 @@ from conclave.semantics.results.verdict import (
 )
 from conclave.semantics.traces.replay import ReplayError, replay
 from conclave.semantics.transitions.system import inapplicable_properties
+from conclave.verdicts.violations import formula_errors
+from conclave.workers.in_worker import check_in_worker
 
 # If Z3 gets less time or memory, more verdicts say "not wholly confirmed"; no outcome changes. With more, the user
 # waits longer, or loses the proof to a limit. The values are judgments, which no benchmark measures.

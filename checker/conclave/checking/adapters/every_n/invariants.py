@@ -8,10 +8,10 @@ from conclave.base.deadline import Cause, Deadline, OutOfTime, under_deadline
 from conclave.checking.adapters.every_n.failed_proofs import failed_validation, with_diagnosis
 from conclave.checking.adapters.every_n.small_instances import SmallInstances
 from conclave.checking.adapters.every_n.termination import VerdictWithNotes
-from conclave.checking.verdicts.certificates import CertificateWriter
-from conclave.deciding.asking.unknown import out_of_time, stop_with_remedy
+from conclave.checking.answers.certificates import CertificateWriter
 from conclave.engines.every_n.validation.errors import NotValidated
 from conclave.language.properties import Property
+from conclave.questions.unknown import out_of_time, stop_with_remedy
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome, Verdict, VerdictBuilder
 

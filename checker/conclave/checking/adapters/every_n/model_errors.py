@@ -10,11 +10,11 @@ from conclave.base.deadline import GaveUp
 from conclave.base.errors import ConclaveError, FailedComputation
 from conclave.checking.adapters.every_n.small_instances import ALL_SIZES, MAX_NODES, MAX_STATES
 from conclave.checking.dispatch import dispatch
-from conclave.deciding.asking.follow_up import with_grace
 from conclave.language.classes.referenced_names import user_functions
 from conclave.language.data.variant import copy_model
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
+from conclave.questions.follow_up import with_grace
 from conclave.semantics.requests.request import Request
 from conclave.semantics.requests.simulation_options import RUNS
 from conclave.semantics.results.engine_names import EVERY_N, EXPLORER, SIMULATE

@@ -25,9 +25,8 @@ from conclave.checking.adapters.every_n.small_instances import FIRST_SIZES, Smal
 from conclave.checking.adapters.every_n.termination import TerminationVerdicts, VerdictWithNotes
 from conclave.checking.adapters.every_n.timeouts import prove_under_any_timing, without_timing
 from conclave.checking.adapters.symbolic.engine import CERTIFICATE, LEMMAS, cores_for_proofs, has_fitting_lemmas
+from conclave.checking.answers.certificates import parameters_except_n, write_every_n_certificate
 from conclave.checking.engine import timed_run
-from conclave.checking.verdicts.certificates import parameters_except_n, write_every_n_certificate
-from conclave.deciding.asking.unknown import stopped_by
 from conclave.language.classes.marks import MEASURE, marked_names
 from conclave.language.data.variant import copy_model
 from conclave.language.formulas.formula import is_ctl
@@ -36,6 +35,7 @@ from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR, Property, Scope, TemporalProperty
 from conclave.language.timeouts.budget import EARLY_TIMEOUTS
 from conclave.language.timeouts.timing import timing_of
+from conclave.questions.unknown import stopped_by
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.covering import withdraw_uncovered
 from conclave.semantics.results.engine_names import EVERY_N

@@ -12,12 +12,12 @@ from typing import TYPE_CHECKING
 from conclave.base.deadline import Cause, OutOfTime
 from conclave.base.errors import ModelMistake, Position, UsageError
 from conclave.checking.adapters.every_n.failed_proofs import failed_validation
-from conclave.checking.verdicts.certificates import CertificateWriter
-from conclave.deciding.asking.unknown import stop_with_remedy
+from conclave.checking.answers.certificates import CertificateWriter
 from conclave.engines.every_n.validation.errors import NotValidated
 from conclave.language.classes.marks import MEASURE, marked_names
 from conclave.language.lemmas import has_dedicated_lemma
 from conclave.language.properties import Property, TemporalProperty, forgets_nothing
+from conclave.questions.unknown import stop_with_remedy
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome, Stop, Verdict, VerdictBuilder
 

@@ -9,8 +9,6 @@ from dataclasses import replace
 from conclave.base.deadline import Cause
 from conclave.base.errors import ModelMistake
 from conclave.checking.adapters.every_n.small_instances import SmallInstances
-from conclave.deciding.asking.unknown import all_unknown
-from conclave.deciding.questions import FALLBACK_BUDGET
 from conclave.language.classes.referenced_names import is_mentioned
 from conclave.language.data.variant import copy_model
 from conclave.language.diagnostics.source_positions import class_position
@@ -26,6 +24,8 @@ from conclave.language.timeouts.budget import (
     with_early_timeouts,
 )
 from conclave.language.timeouts.parameters import LEADER_WITHIN, has_durations, leader_limit
+from conclave.questions.unknown import all_unknown
+from conclave.semantics.requests.questions import FALLBACK_BUDGET
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.election_properties import normalize_property_name
 from conclave.semantics.results.engine_names import EVERY_N, EXPLORER

@@ -17,18 +17,18 @@ from conclave.base.thresholds import threshold
 from conclave.base.work import is_metered
 from conclave.checking.adapters.explorer.obsolete_proof import ObsoleteProof
 from conclave.checking.adapters.explorer.tiers import reporting_once
-from conclave.checking.verdicts.states import violation_verdict
-from conclave.deciding.asking.abandoning import Abandonable
-from conclave.deciding.asking.log import logged_search, note_abandoned
-from conclave.deciding.asking.unknown import failing_at, ran_out_of_memory
+from conclave.checking.answers.states import violation_verdict
 from conclave.engines.search.exploration import Exploration, transition_words
 from conclave.engines.search.restored_runs import FullLink, satisfies
 from conclave.engines.search.search import NoConcreteRun
+from conclave.questions.unknown import failing_at, ran_out_of_memory
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.verdict import Run, Verdict
 from conclave.semantics.traces.replay import ReplayError
 from conclave.semantics.transitions.system import TransitionSystem
+from conclave.workers.abandoning import Abandonable
+from conclave.workers.log import logged_search, note_abandoned
 
 _LONG_SEARCH = 12_000_000
 """Words in the successors so far: about a second. If it is lower, small checks pay for the proof and for new machine

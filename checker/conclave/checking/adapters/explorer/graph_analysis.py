@@ -1,7 +1,7 @@
 """The explorer's second phase: temporal properties, cost bounds and probabilities on the finished state graph.
 
 ``analyze_graph`` builds the graph, evaluates the atoms of all formulas in one pass, and decides each property
-(``verdicts/temporal.py``). After a search with symmetry reduction, it tries the quotient graph first, and searches
+(``answers/temporal.py``). After a search with symmetry reduction, it tries the quotient graph first, and searches
 all states only for the properties that this leaves open. After a search on a cluster, it searches again on this
 machine. Each finding is stored as soon as it is known, so that a limit or Ctrl-C makes only the rest *unknown*.
 """
@@ -12,18 +12,18 @@ from dataclasses import replace
 from functools import partial
 from typing import TYPE_CHECKING
 
+from conclave.base.budgets import IN_PASSING_STATES
 from conclave.base.deadline import Cause, GaveUp, cancel_alarm
 from conclave.base.errors import ModelFault
 from conclave.base.work import GRAPH_EDGE, is_metered, spend
+from conclave.checking.answers.states import stop_reason, verdict_builder_for
+from conclave.checking.answers.temporal import evaluate_all, temporal_verdict, unreached_goal_note
 from conclave.checking.further.changing_leaders import lasting_recovery
-from conclave.checking.verdicts.states import stop_reason, verdict_builder_for
-from conclave.checking.verdicts.temporal import evaluate_all, temporal_verdict, unreached_goal_note
-from conclave.deciding.asking.spurious import unless_spurious
-from conclave.deciding.asking.unknown import SMALLER, stop_with_remedy
-from conclave.deciding.budgets import IN_PASSING_STATES
 from conclave.engines.audit.by_coverage import audit_atoms
 from conclave.engines.liveness.run_graph import RunGraph, memory_after_graph
 from conclave.engines.search.exploration import Exploration, explore
+from conclave.questions.spurious import unless_spurious
+from conclave.questions.unknown import SMALLER, stop_with_remedy
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.native.compiled import NativeSystem
 from conclave.semantics.results.probabilistic_results import Unfinished

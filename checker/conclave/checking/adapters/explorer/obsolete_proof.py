@@ -8,13 +8,12 @@ from collections.abc import Generator, Iterator
 from contextlib import suppress
 from math import inf
 
+from conclave.base import budgets
 from conclave.base.deadline import OutOfTime, check_deadlines, interruptible, under_deadline
 from conclave.base.stopwatch import REDUCTIONS, activity
 from conclave.base.thresholds import threshold
 from conclave.base.work import DIAGRAM_NODE, Allowance, is_metered, spending, tally
 from conclave.checking.engine import has_bdd_library
-from conclave.deciding import budgets
-from conclave.deciding.violations import formula_errors
 from conclave.engines.liveness.resolve import resolve_atoms
 from conclave.language.formulas.formula import CtlFormula, Formula, Next, StepAtom, atoms_of
 from conclave.language.properties import TemporalProperty
@@ -27,6 +26,7 @@ from conclave.semantics.transitions.expr import cells_in
 from conclave.semantics.transitions.system import IgnoredMessages, TransitionSystem
 from conclave.specs.election import CAN_ELECT, no_dead_end, recovery, termination
 from conclave.specs.operation import stability
+from conclave.verdicts.violations import formula_errors
 
 OBSOLETE_MESSAGES = "the proof of obsolete messages"
 

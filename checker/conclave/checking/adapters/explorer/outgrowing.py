@@ -3,16 +3,16 @@
 from collections.abc import Callable
 from contextlib import suppress
 
+from conclave.base import budgets
 from conclave.base.deadline import OutOfTime, interruptible
-from conclave.deciding import budgets
-from conclave.deciding.asking.abandoning import Abandonable
-from conclave.deciding.asking.unknown import failing_at
 from conclave.language.data.sizes import Overflow
+from conclave.questions.unknown import failing_at
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.verdict import Run
 from conclave.semantics.traces.trace import Trace
+from conclave.workers.abandoning import Abandonable
 
 
 def check_unless_outgrown(request: Request, check: Callable[[Request], Run]) -> Run:

@@ -8,8 +8,6 @@ from collections.abc import Callable
 from typing import TYPE_CHECKING
 
 from conclave.base.deadline import under_deadline, without_deadlines
-from conclave.deciding.asking.abandoning import Abandonable
-from conclave.deciding.asking.log import logged_search, note_abandoned
 from conclave.language.classes.bytecode import is_user_class
 from conclave.language.faults.partial_sends import last_sent_variables
 from conclave.language.timeouts.timing import timing_of
@@ -18,6 +16,8 @@ from conclave.semantics.compiler.meter import WORK_PER_SECOND, Meter
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.verdict import Run, Verdict
+from conclave.workers.abandoning import Abandonable
+from conclave.workers.log import logged_search, note_abandoned
 
 if TYPE_CHECKING:
     from conclave.engines.search.tabled import TabledSystem, Tabulation

@@ -13,10 +13,10 @@ from conclave.checking.adapters.bdd.engine import require_bdd_library
 from conclave.checking.adapters.explorer.engine import NO_SYMMETRY, ExplorerEngine
 from conclave.checking.dispatch import check_with_open_sizes
 from conclave.checking.engine import Engine, PortfolioRole, has_bdd_library
-from conclave.deciding.asking.unknown import ran_out_of_memory
 from conclave.language.data.sizes import open_sizes
 from conclave.language.network import fifo_networks
 from conclave.language.properties import NO_MODEL_ERROR
+from conclave.questions.unknown import ran_out_of_memory
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.forecast import rough_growth
 from conclave.semantics.requests.progress import Progress

@@ -92,8 +92,8 @@ class ReductionProof:
                 visible.append(formulas.terms.or_(predicate.error, formulas.terms.not_(predicate.value)))
 
         for temporal, formula in self._request.selection.temporal:
-            from conclave.deciding.violations import formula_errors
             from conclave.engines.counterexamples.confirm import premise_of
+            from conclave.verdicts.violations import formula_errors
 
             with formula_errors(temporal):
                 parts = [part for part in (formula, temporal.witness(system.model)) if part is not None]

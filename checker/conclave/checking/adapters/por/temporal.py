@@ -14,8 +14,8 @@ import numpy as np
 
 from conclave.checking.adapters.por.endless_runs import EndlessRuns, has_symmetric_fairness
 from conclave.checking.adapters.por.steady_states import runs_from
-from conclave.checking.verdicts.horizon import downgrade_if_doomed, downgrade_without_progress
-from conclave.checking.verdicts.temporal import (
+from conclave.checking.answers.horizon import downgrade_if_doomed, downgrade_without_progress
+from conclave.checking.answers.temporal import (
     decide,
     evaluate_all,
     missing_occasion,
@@ -23,7 +23,6 @@ from conclave.checking.verdicts.temporal import (
     valuation_with_witness,
     witness_of,
 )
-from conclave.deciding.violations import confirm_violation
 from conclave.engines.audit.by_coverage import audit_atoms
 from conclave.engines.counterexamples.confirm import premise_of, reachability_goal
 from conclave.engines.liveness.decide import find_vacuity
@@ -45,6 +44,7 @@ from conclave.language.timeouts.timing import timing_of
 from conclave.semantics.results.verdict import Outcome, Verdict, VerdictBuilder, met_initially
 from conclave.semantics.traces.replay import ReplayError, replay
 from conclave.semantics.traces.starved_timeouts import none_starves
+from conclave.verdicts.violations import confirm_violation
 
 _MAX_SUSPECTS = 20
 """The runs to this many final states are replayed as counterexamples. If none is one, the explorer is asked.

@@ -15,7 +15,6 @@ from dataclasses import replace
 from conclave.base.deadline import Cause, GaveUp, cancel_alarm, interruptible
 from conclave.base.numerals import plural
 from conclave.checking.adapters.por.proof import ReductionProof
-from conclave.deciding.asking.unknown import all_unknown, compilation_stopped, stopped_by
 from conclave.engines.bdd.variables import Unsupported
 from conclave.engines.liveness.resolve import resolve_atoms
 from conclave.engines.search.exploration import Exploration, compile_for_search, explore
@@ -23,6 +22,7 @@ from conclave.engines.search.search import NoConcreteRun, SearchStatus
 from conclave.language.formulas.formula import Atom, atoms_of
 from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import NO_MODEL_ERROR, Property
+from conclave.questions.unknown import all_unknown, compilation_stopped, stopped_by
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request
@@ -252,7 +252,7 @@ class ReducedCheck:
     def _state_verdict(
         self, exploration: Exploration, builder: VerdictBuilder, prop: Property, stopped: Stop | None
     ) -> Verdict:
-        from conclave.checking.verdicts.states import vacuity_reason
+        from conclave.checking.answers.states import vacuity_reason
 
         if prop not in self._states:
             return builder.unknown(prop, stopped or _NOT_PRESERVED)
@@ -267,7 +267,7 @@ class ReducedCheck:
         return builder.build(prop, Outcome.HOLDS, vacuous=vacuity_reason(exploration, index, prop))
 
     def _state_results(self, exploration: Exploration) -> Run:
-        from conclave.checking.verdicts.states import search_statistics, stop_reason
+        from conclave.checking.answers.states import search_statistics, stop_reason
         from conclave.engines.audit.by_coverage import audit_search
         from conclave.engines.audit.random_runs import RandomRunAudit
         from conclave.semantics.transitions.system import inapplicable_properties
@@ -310,7 +310,7 @@ class ReducedCheck:
         )
 
     def _with_temporal_results(self, exploration: Exploration, result: Run) -> Run:
-        from conclave.checking.verdicts.states import stop_reason
+        from conclave.checking.answers.states import stop_reason
 
         request = self._request
         builder = self._builder(exploration)

@@ -6,10 +6,10 @@ from conclave.base.deadline import Cause, GaveUp, interruptible
 from conclave.base.errors import UsageError
 from conclave.base.numerals import plural
 from conclave.checking.engine import Engine, PortfolioRole
-from conclave.deciding.asking.unknown import all_unknown, compilation_stopped
-from conclave.deciding.time_method import Fallback, method_of_timed_runs
 from conclave.language.formulas.formula import Formula, is_ctl
 from conclave.language.parameter_text import shown_parameters
+from conclave.questions.time_method import Fallback, method_of_timed_runs
+from conclave.questions.unknown import all_unknown, compilation_stopped
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.request import Request
 from conclave.semantics.requests.simulation_options import BRIEF_RUNS, DEFAULT_RUNS, RUNS, SEED, STEPS

@@ -134,7 +134,7 @@ class Simulation:
 
             trace = finder.counterexample(self._walker)
             if trace is not None and not needs_trap(prop, trace):
-                from conclave.deciding import violations
+                from conclave.verdicts import violations
 
                 verdict = self._builder.build(prop, Outcome.VIOLATED)
                 formula = resolve_atoms(trace.model, dict(self.request.selection.temporal)[prop])
@@ -189,7 +189,7 @@ def _lasso_finders(request: Request, native: NativeSystem) -> dict[TemporalPrope
         return {}
 
     from conclave.checking.adapters.simulate.lassos import LassoFinder
-    from conclave.deciding.violations import formula_errors
+    from conclave.verdicts.violations import formula_errors
 
     model = native.system.model
     finders = {}

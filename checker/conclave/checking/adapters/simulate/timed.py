@@ -14,16 +14,16 @@ from conclave.base.errors import ModelMistake
 from conclave.base.numerals import format_count, plural
 from conclave.base.text import Text
 from conclave.checking.adapters.simulate.simulation import never_taken
-from conclave.deciding.asking.unknown import all_unknown, stopped_by
-from conclave.deciding.decision import decide
-from conclave.deciding.evidence import Carries, RelatedAnswer, Tried
-from conclave.deciding.time_method import Fallback, method_of_timed_runs
+from conclave.questions.time_method import Fallback, method_of_timed_runs
+from conclave.questions.unknown import all_unknown, stopped_by
 from conclave.refuting.timed.timed_runs import TimedRuns
 from conclave.semantics.requests.request import Request
 from conclave.semantics.requests.simulation_options import DEFAULT_RUNS, RUNS
 from conclave.semantics.results.engine_names import SIMULATE
 from conclave.semantics.results.notes import DetailNote
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
+from conclave.verdicts.decision import decide
+from conclave.verdicts.evidence import Carries, RelatedAnswer, Tried
 
 _TIME_SHARE = 0.5
 

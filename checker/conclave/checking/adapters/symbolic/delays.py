@@ -13,8 +13,6 @@ from conclave.base.text import Text
 from conclave.checking.adapters.explorer.zones.check import require_exact_stalls
 from conclave.checking.adapters.symbolic.query import state_properties
 from conclave.checking.engine import timed_run
-from conclave.deciding.asking.unknown import all_unknown
-from conclave.deciding.time_method import time_method
 from conclave.engines.audit.random_runs import RandomRunAudit
 from conclave.engines.search.exploration import compile_for_search
 from conclave.engines.smt.effort import BOUNDED
@@ -30,6 +28,8 @@ from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR, Property, Scope
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import SHORT_LATENCY, control_copy, longest_waits
+from conclave.questions.time_method import time_method
+from conclave.questions.unknown import all_unknown
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.refutation import confirm_violation
 from conclave.semantics.results.scope_text import Extent, Method

@@ -12,7 +12,6 @@ from typing import Any, ClassVar
 from conclave.base.cores import usable_cores
 from conclave.base.outputs import FileKind
 from conclave.checking.engine import Engine, PortfolioRole, timed_run
-from conclave.deciding.time_method import time_method
 from conclave.engines.smt.effort import BOUNDED, INDUCTION, REACHABILITY, Effort, Stage
 from conclave.language.classes.marks import MEASURE, marked_names
 from conclave.language.formulas.formula import Formula, is_ctl
@@ -20,6 +19,7 @@ from conclave.language.lemmas import has_dedicated_lemma, needs_history
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import SHORT_LATENCY
+from conclave.questions.time_method import time_method
 from conclave.semantics.requests.request import Option, Request
 from conclave.semantics.results.verdict import Outcome, Run
 

@@ -13,9 +13,7 @@ from pathlib import Path
 
 from conclave.base.deadline import Cause, GaveUp, Interrupted, interruptible
 from conclave.base.numerals import plural
-from conclave.checking.verdicts.certificates import subject_with_sizes
-from conclave.deciding.asking.unknown import compilation_stop, stopped_by
-from conclave.deciding.violations import formula_errors
+from conclave.checking.answers.certificates import subject_with_sizes
 from conclave.engines.audit.random_runs import RandomRunAudit
 from conclave.engines.liveness.graph.step_names import matches_step_name, parse_step_names
 from conclave.engines.liveness.resolve import resolve_atoms
@@ -31,12 +29,14 @@ from conclave.language.formulas.final_conditions import reachability_parts
 from conclave.language.formulas.formula import Formula, StepAtom, is_ctl
 from conclave.language.model import Model
 from conclave.language.properties import Property, TemporalProperty
+from conclave.questions.unknown import compilation_stop, stopped_by
 from conclave.semantics.requests.property_selection import PropertySelection
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.covering import find_gap
 from conclave.semantics.results.scope_text import Extent, Method
 from conclave.semantics.results.verdict import Outcome, Stop, Verdict, VerdictBuilder
 from conclave.semantics.transitions.system import inapplicable_properties
+from conclave.verdicts.violations import formula_errors
 
 
 class LemmaCheck:

@@ -16,8 +16,8 @@ from conclave.base.deadline import Cause
 from conclave.base.errors import UsageError
 from conclave.checking.adapters.symbolic.lemma_verdicts import LemmaCheck
 from conclave.checking.adapters.symbolic.query import state_properties
+from conclave.checking.answers.certificates import save_certificate
 from conclave.checking.engine import timed_run
-from conclave.checking.verdicts.certificates import save_certificate
 from conclave.engines.smt.lemmas.prover import OpenErrors
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR

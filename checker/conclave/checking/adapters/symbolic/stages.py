@@ -17,9 +17,8 @@ from conclave.base.numerals import plural
 from conclave.base.text import Text
 from conclave.checking.adapters.symbolic.query import SymbolicQuery, compile_query, state_properties, state_verdict
 from conclave.checking.adapters.symbolic.temporal import TemporalCheck
+from conclave.checking.answers.certificates import save_certificate, subject_with_sizes
 from conclave.checking.engine import Engine, timed_run
-from conclave.checking.verdicts.certificates import save_certificate, subject_with_sizes
-from conclave.deciding.asking.unknown import compilation_stopped
 from conclave.engines.audit.random_runs import RandomRunAudit
 from conclave.engines.smt.certificate import certificate as certificate_text
 from conclave.engines.smt.effort import BOUNDED, Stage
@@ -29,6 +28,7 @@ from conclave.language.model import Model
 from conclave.language.properties import Property, TemporalProperty
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.timeouts.waits import has_waits
+from conclave.questions.unknown import compilation_stopped
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.notes import certificate_note
 from conclave.semantics.results.reasons import detail

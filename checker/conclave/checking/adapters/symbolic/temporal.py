@@ -13,7 +13,6 @@ from conclave.base.deadline import Cause
 from conclave.base.text import Text
 from conclave.checking.adapters.symbolic.finite_runs import ends_without_faults, final_state_predicate
 from conclave.checking.adapters.symbolic.query import SymbolicQuery
-from conclave.deciding.violations import confirm_violation, formula_errors
 from conclave.engines.liveness.graph.step_names import matches_step_name
 from conclave.engines.liveness.horizon.formulas import away_from_horizon, has_eventuality, may_have_bad_prefix
 from conclave.engines.liveness.horizon.obligations import progress_obligations
@@ -29,6 +28,7 @@ from conclave.semantics.results.scope_text import Extent, Method
 from conclave.semantics.results.verdict import Outcome, Verdict, VerdictBuilder
 from conclave.semantics.traces.random_loops import needs_trap, refutable_by_one_run
 from conclave.semantics.traces.replay import ReplayError, replay
+from conclave.verdicts.violations import confirm_violation, formula_errors
 
 
 class TemporalCheck:

@@ -7,16 +7,16 @@ from collections.abc import Callable, Iterable, Iterator
 from dataclasses import replace
 from functools import partial
 
+from conclave.base import budgets
 from conclave.base.deadline import Cause, OutOfTime, under_deadline
 from conclave.base.work import Allowance, spending
-from conclave.deciding import budgets
-from conclave.deciding.asking.search_sequence import SearchSequence, StandInSearch
-from conclave.deciding.asking.unknown import all_unknown
-from conclave.deciding.evidence import Relation, StandIn
 from conclave.engines.smt.effort import INDUCTION
+from conclave.questions.search_sequence import SearchSequence, StandInSearch
+from conclave.questions.unknown import all_unknown
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.verdict import Run, Stop, Verdict
+from conclave.verdicts.evidence import Relation, StandIn
 
 Prover = Callable[[Request], Run]
 

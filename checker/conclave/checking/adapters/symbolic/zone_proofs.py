@@ -16,13 +16,8 @@ from conclave.checking.adapters.explorer.zones.check import check_with_zones, re
 from conclave.checking.adapters.symbolic.closed_zones import ClosedZones
 from conclave.checking.adapters.symbolic.query import state_properties
 from conclave.checking.adapters.symbolic.stages import require_one_property
+from conclave.checking.answers.certificates import save_certificate, subject_with_sizes
 from conclave.checking.engine import timed_run
-from conclave.checking.verdicts.certificates import save_certificate, subject_with_sizes
-from conclave.deciding.asking.unknown import stop_with_remedy
-from conclave.deciding.cutoffs import stall_cutoffs
-from conclave.deciding.offsets import describe_offsets
-from conclave.deciding.suspend_lengths import length_cutoffs
-from conclave.deciding.time_method import allows_zones
 from conclave.engines.search.exploration import compile_for_search
 from conclave.engines.smt.limits import Limits
 from conclave.engines.smt.numbers import Term
@@ -38,11 +33,16 @@ from conclave.language.faults.skew import tried_offsets
 from conclave.language.properties import NO_MODEL_ERROR, Property
 from conclave.language.timeouts.waits import control_copy
 from conclave.language.timers import has_instants
+from conclave.questions.time_method import allows_zones
+from conclave.questions.unknown import stop_with_remedy
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.notes import certificate_note
 from conclave.semantics.results.scope_text import Extent, Method, describe_scope
 from conclave.semantics.results.verdict import Outcome, Run, Stop, Verdict
 from conclave.specs.operation import leader_within
+from conclave.verdicts.cutoffs import stall_cutoffs
+from conclave.verdicts.offsets import describe_offsets
+from conclave.verdicts.suspend_lengths import length_cutoffs
 
 _EASIER = "use the default engine, or --engine induction --no-lemmas"
 _ENDINGS = {Cause.TIME: "out of time", Cause.MEMORY: "out of memory", Cause.INTERRUPT: "interrupted"}

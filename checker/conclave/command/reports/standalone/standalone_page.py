@@ -16,8 +16,6 @@ from conclave.command.reports.markup import EMPTY, Markup, compressed_markup, el
 from conclave.command.reports.page import client_script, live_page
 from conclave.command.reports.standalone.javascript import as_script, js_literal, packing_functions
 from conclave.command.reports.standalone.model_data import ModelData
-from conclave.deciding.asking.memory_guard import within_memory
-from conclave.deciding.questions import first_question
 from conclave.language.diagnostics.warnings import warnings_of
 from conclave.language.model import Model
 from conclave.language.parameter_text import shown_parameters, title_of
@@ -32,11 +30,13 @@ from conclave.semantics.compiler.size_limits import compile_limits
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.requests.checker import Checker
 from conclave.semantics.requests.memory_limit import default_memory
+from conclave.semantics.requests.questions import first_question
 from conclave.semantics.results.election_properties import unclaimed_properties
 from conclave.semantics.results.engine_names import LOGS
 from conclave.semantics.results.model_properties import state_properties
 from conclave.semantics.results.verdict import Outcome, Run
 from conclave.semantics.traces.trace import Trace
+from conclave.workers.memory_guard import within_memory
 
 MAX_INSTANCES = 6000
 """A page with more rule instances would take a browser too long to load."""

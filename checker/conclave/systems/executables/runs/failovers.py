@@ -14,13 +14,13 @@ from typing import Any
 
 import numpy as np
 
+from conclave.base import budgets
 from conclave.base.channel import Channel
 from conclave.base.cores import usable_cores
 from conclave.base.deadline import GaveUp, without_deadlines
 from conclave.base.errors import ModelFault, ModelMistake
 from conclave.base.numerals import format_count
 from conclave.base.worker import Worker
-from conclave.deciding import budgets
 from conclave.engines.zones.failovers import MAX_STEPS, MEASUREMENT, Waits
 from conclave.engines.zones.kernels_failovers import RECOVERED, UNRECOVERED, UNSETTLED, WITHOUT_FAULT
 from conclave.explaining.failover.experiment import Experiment

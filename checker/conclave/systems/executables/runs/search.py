@@ -103,7 +103,7 @@ class Search:
         self._longest_outage: tuple[bool, int] = False, -1
 
     def _times(self, rule: Any) -> int:
-        from conclave.deciding.asking.fault_kinds import kind_of
+        from conclave.questions.fault_kinds import kind_of
 
         if rule.at_head is not None:
             return 0

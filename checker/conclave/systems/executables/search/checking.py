@@ -10,12 +10,12 @@ from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
 
+from conclave.base import budgets
 from conclave.base.deadline import Cause, GaveUp, cancel_alarm, interruptible
 from conclave.base.numerals import plural
 from conclave.base.text import Summarized
-from conclave.deciding import budgets
-from conclave.deciding.asking.unknown import all_unknown, stop_with_remedy
 from conclave.language.properties import NO_MODEL_ERROR, Scope
+from conclave.questions.unknown import all_unknown, stop_with_remedy
 from conclave.semantics.requests.checker import Checker, CodeChecker, EngineCall
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.requests.request import Request

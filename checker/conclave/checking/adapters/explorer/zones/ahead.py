@@ -5,13 +5,13 @@ from contextlib import suppress
 from typing import TYPE_CHECKING
 
 from conclave.base.work import tallying
-from conclave.deciding.asking.ahead import JobsAhead, key_of
-from conclave.deciding.asking.log import asking
 from conclave.language.model import Model
+from conclave.questions.ahead import JobsAhead, key_of
 from conclave.semantics.results.engine_names import EXPLORER
+from conclave.workers.log import asking
 
 if TYPE_CHECKING:
-    from conclave.deciding.asking.task import Task
+    from conclave.workers.task import Task
 
 
 class PiecesAhead[T]:

@@ -23,6 +23,7 @@ All else stays open, and so does every claim that something never happens, other
 from collections.abc import Callable
 from functools import partial
 
+from conclave.base import budgets
 from conclave.base.stopwatch import AUDIT, REDUCTIONS, activity
 from conclave.checking.adapters.explorer.zones.ahead import PiecesAhead
 from conclave.checking.adapters.explorer.zones.findings import AUDITS, ZoneFindings
@@ -30,9 +31,6 @@ from conclave.checking.adapters.explorer.zones.hulls import HullFindings
 from conclave.checking.adapters.explorer.zones.proof_budget import prove_with_diagrams
 from conclave.checking.adapters.explorer.zones.temporal import Conditions
 from conclave.checking.engine import has_bdd_library
-from conclave.deciding import budgets
-from conclave.deciding.asking.ahead import JobsAhead
-from conclave.deciding.time_method import needs_eager_steps
 from conclave.engines.zones.audit import Visit, random_walk
 from conclave.engines.zones.eager_audit import audit_eager_steps
 from conclave.engines.zones.graph import ZoneGraph
@@ -42,6 +40,8 @@ from conclave.engines.zones.search import Approximation, ZoneSearch
 from conclave.language.election import has_lasting_cuts
 from conclave.language.model import Model
 from conclave.language.properties import Property, TemporalProperty
+from conclave.questions.ahead import JobsAhead
+from conclave.questions.time_method import needs_eager_steps
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome, Verdict
 from conclave.semantics.traces.starved_timeouts import NO_STARVED_TIMEOUT

@@ -20,10 +20,6 @@ from conclave.base.work import Allowance, spending
 from conclave.checking.adapters.explorer.zones.ahead import PiecesAhead
 from conclave.checking.adapters.explorer.zones.temporal import Conditions, UnluckyLoop, ZoneRuns
 from conclave.checking.further.changing_leaders import lasting_recovery
-from conclave.deciding.asking.ahead import JobsAhead
-from conclave.deciding.asking.spurious import unless_spurious
-from conclave.deciding.decision import has_run
-from conclave.deciding.time_method import ROUND_DURATIONS, Fallback, time_method
 from conclave.engines.liveness.graph.csr import BoolArray
 from conclave.engines.search.search import NoConcreteRun
 from conclave.engines.zones.audit import Visit, audit_dead_values, audit_zones
@@ -40,6 +36,9 @@ from conclave.language.formulas.formula import is_ctl
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR, Property, Scope, TemporalProperty, is_checked_if_enabled
 from conclave.language.timeouts.budget import has_unstated_budget
+from conclave.questions.ahead import JobsAhead
+from conclave.questions.spurious import unless_spurious
+from conclave.questions.time_method import ROUND_DURATIONS, Fallback, time_method
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.engine_names import EXPLORER
 from conclave.semantics.results.limits import FROM_SETTLED, limit_of_races, without_bars
@@ -58,6 +57,7 @@ from conclave.semantics.traces.starved_timeouts import NO_STARVED_TIMEOUT
 from conclave.semantics.traces.trace import Trace
 from conclave.specs.election import recovery
 from conclave.specs.operation import leader_within
+from conclave.verdicts.decision import has_run
 
 MANY_ZONES = 30_000
 """Finding so many takes about as long as the proofs of symmetry and of obsolete messages."""

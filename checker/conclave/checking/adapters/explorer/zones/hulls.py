@@ -32,16 +32,12 @@ from contextlib import AbstractContextManager, suppress
 from functools import cached_property
 from typing import Any
 
+from conclave.base import budgets
 from conclave.base.thresholds import threshold
 from conclave.base.work import Allowance
 from conclave.checking.adapters.explorer.zones.ahead import PiecesAhead
 from conclave.checking.adapters.explorer.zones.findings import ZoneFindings, in_scope
 from conclave.checking.adapters.explorer.zones.temporal import Conditions, ZoneRuns
-from conclave.deciding import budgets
-from conclave.deciding.asking.ahead import JobsAhead
-from conclave.deciding.claims import evidence_of
-from conclave.deciding.decision import carried
-from conclave.deciding.evidence import REPLAYED, Carries, Relation, StandIn
 from conclave.engines.search.restored_runs import FullLink
 from conclave.engines.search.search import NoConcreteRun
 from conclave.engines.zones.audit import Visit
@@ -50,11 +46,15 @@ from conclave.engines.zones.search import Approximation, ZoneSearch, initial_loc
 from conclave.engines.zones.undecided import Undecided
 from conclave.language.model import Model
 from conclave.language.properties import Property, TemporalProperty
+from conclave.questions.ahead import JobsAhead
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Outcome, Verdict
 from conclave.semantics.traces.replay import ReplayError
 from conclave.semantics.traces.starved_timeouts import NO_STARVED_TIMEOUT
 from conclave.specs.election import uniqueness
+from conclave.verdicts.claims import evidence_of
+from conclave.verdicts.decision import carried
+from conclave.verdicts.evidence import REPLAYED, Carries, Relation, StandIn
 
 HULLS = StandIn(Relation.OVER_APPROXIMATION, confirms=REPLAYED | Carries.CTL | Carries.PROBABILITY | Carries.TIES)
 """Zones report a dead end or a trap only if no path leaves it, and then no run does."""

@@ -1,7 +1,7 @@
 """The time without a leader: a search of the outages alone, with one more clock.
 
 A loop without a leader makes the time unbounded. Otherwise it is the highest value that this clock reaches.
-``docs/time-reference.md`` defines the figure, and ``verdicts/failover.py`` computes it from ticks.
+``docs/time-reference.md`` defines the figure, and ``answers/failover.py`` computes it from ticks.
 """
 
 from collections.abc import Callable, Iterable
@@ -11,7 +11,7 @@ from functools import lru_cache, partial
 
 import numpy as np
 
-from conclave.checking.verdicts.failover import final_ticks, keeps_time
+from conclave.checking.answers.failover import final_ticks, keeps_time
 from conclave.engines.liveness.ctl import exists_until
 from conclave.engines.liveness.graph.csr import BoolArray
 from conclave.engines.search.memory.allocation import reserve

@@ -7,11 +7,10 @@ from collections.abc import Container
 from contextlib import suppress
 from random import Random
 
+from conclave.base import budgets
 from conclave.base.deadline import check_deadlines
 from conclave.base.errors import ModelMistake
 from conclave.base.thresholds import threshold
-from conclave.deciding import budgets
-from conclave.deciding.time_method import method_of_timed_runs
 from conclave.engines.search.exploration import compile_for_search
 from conclave.engines.search.restored_runs import FullLink
 from conclave.engines.search.search import NoConcreteRun
@@ -25,6 +24,7 @@ from conclave.language.data.counters import with_dead_counters_of
 from conclave.language.data.sizes import Overflow, open_sizes
 from conclave.language.model import Model
 from conclave.language.timeouts.waits import control_copy
+from conclave.questions.time_method import method_of_timed_runs
 from conclave.semantics.interpreter.number_slots import number_slots
 from conclave.semantics.requests.request import Request
 from conclave.semantics.requests.simulation_options import TIMED_STEPS

@@ -20,11 +20,11 @@ from conclave.checking.adapters.explorer.zones.ahead import PiecesAhead
 from conclave.checking.adapters.explorer.zones.findings import MANY_ZONES, ZoneFindings
 from conclave.checking.adapters.explorer.zones.hulls import HullFindings
 from conclave.checking.zone_checkpoint import Snapshot, ZoneCheckpoint
-from conclave.deciding.asking.ahead import JobsAhead
 from conclave.engines.liveness.graph.csr import Int64Array
 from conclave.engines.zones.audit import Visit
 from conclave.engines.zones.snapshots import digest_of
 from conclave.engines.zones.space import ZoneSpace
+from conclave.questions.ahead import JobsAhead
 from conclave.semantics.requests.request import Request
 
 _SPARE_SLICES = 3

@@ -11,14 +11,14 @@ from conclave.base.thresholds import threshold
 from conclave.checking.adapters.explorer.zones.check import ZoneCheck, without_dead_rules
 from conclave.checking.adapters.explorer.zones.findings import MANY_ZONES
 from conclave.checking.race_limit import trials_of
-from conclave.deciding.asking.ahead import JobsAhead
-from conclave.deciding.asking.ledger import report_finding
-from conclave.deciding.decision import decide, has_run
-from conclave.deciding.evidence import Tried
 from conclave.engines.zones.search import Approximation
+from conclave.questions.ahead import JobsAhead
+from conclave.questions.ledger import report_finding
 from conclave.semantics.requests.request import Request
 from conclave.semantics.results.verdict import Run, Stop
 from conclave.semantics.results.weaker import Trial
+from conclave.verdicts.decision import decide, has_run
+from conclave.verdicts.evidence import Tried
 
 _GROWTH = 6
 """Most stages end before they have so many times the zones of the last."""

@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, Any
 
 import numpy as np
 
+from conclave.base import budgets
 from conclave.base.deadline import Cause, OutOfTime, under_deadline
 from conclave.base.stopwatch import activity
 from conclave.base.text import Text
@@ -20,10 +21,8 @@ from conclave.base.work import Allowance, spending
 from conclave.checking.adapters.explorer.zones.ahead import PiecesAhead
 from conclave.checking.adapters.explorer.zones.horizon import Horizon
 from conclave.checking.adapters.explorer.zones.outages import Outages
-from conclave.checking.verdicts.excused_recovery import can_elect_after_loss
-from conclave.checking.verdicts.temporal import as_unlucky, valuation_of, with_vacuity, witness_of
-from conclave.deciding import budgets
-from conclave.deciding.violations import confirm_violation, formula_errors
+from conclave.checking.answers.excused_recovery import can_elect_after_loss
+from conclave.checking.answers.temporal import as_unlucky, valuation_of, with_vacuity, witness_of
 from conclave.engines.counterexamples.confirm import premise_of, reachability_goal
 from conclave.engines.liveness.ctl import exists_until
 from conclave.engines.liveness.decide import TemporalChecker, find_vacuity
@@ -67,6 +66,7 @@ from conclave.semantics.transitions.state_formulas import StateFormulas
 from conclave.semantics.transitions.system import TransitionSystem
 from conclave.specs.election import elected, has_equal_terms, recovery, termination, uniqueness
 from conclave.specs.operation import followed_by_all, no_deposal, stability, stays_in_office
+from conclave.verdicts.violations import confirm_violation, formula_errors
 
 if TYPE_CHECKING:
     from conclave.engines.zones.draws import Draws
