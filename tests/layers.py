@@ -21,7 +21,7 @@ LAYERS = {
     "workers": "",
     "questions": "",
     "refuting": "",
-    "diagnosing": "",
+    "hints": "",
     "checking": "",
     "explaining": "",
     "systems": "actors programs executables logs conformance",

@@ -18,7 +18,7 @@ from tests.trusted_core import CORE_FOR_SYSTEMS, DOORS, TOOL_ENTRIES, TOOLS, is_
 
 TOP = Path(__file__).parent.parent
 
-WAY_TO_A_VERDICT = ("loading", "verdicts", "workers", "questions", "refuting", "diagnosing", "checking", "explaining")
+WAY_TO_A_VERDICT = ("loading", "verdicts", "workers", "questions", "refuting", "hints", "checking", "explaining")
 CHECKER = ("base", "language", "semantics", "engines", *WAY_TO_A_VERDICT)
 """The layers that check a model. They know nothing of real code, suites and commands."""
 

@@ -15,8 +15,8 @@ from typing import Any
 import pytest
 
 from conclave.command.show_scope import named_lines, phrases_by_subject
-from conclave.diagnosing.faults.faults import GENERAL, NO_FAULT, Fault, why_refused
-from conclave.diagnosing.hints.idle_parameters import idle_parameters
+from conclave.hints.faults.faults import GENERAL, NO_FAULT, Fault, why_refused
+from conclave.hints.idle_parameters import idle_parameters
 from conclave.language.parameter_text import instantiate
 from conclave.language.timeouts.competition import present_timing
 from conclave.loading.find_model import find_model, name_of, shipped_models

@@ -69,7 +69,7 @@ TOOLS = {
 
 UNTRUSTED = (
     "refuting/",
-    "diagnosing/",
+    "hints/",
     "explaining/",
     "engines/tables/",
     "engines/tla/",
@@ -106,7 +106,7 @@ DOORS = {
     "refuting/timed/silent_link.py": Door("silent_link start_silent_link", _RUNS),
     "refuting/shared_counterexamples.py": Door("shared_counterexamples refutations", _RUNS),
     "refuting/stale_leader.py": Door("stale_leader", _RUNS),
-    "diagnosing/easier_answers.py": Door(
+    "hints/easier_answers.py": Door(
         "Changes describe_answers describe_random_violation describe_verdict evidence_for_unknowns is_within "
         "weaker_answers",
         "It returns words and evidence for an unknown, and says which scopes are too large to try.",
@@ -123,20 +123,18 @@ DOORS = {
         "find_pump fullest_slot PumpingResult Climb LARGE_INT SHORT_CLIMB MAX_VALUE", _SIZES
     ),
     "refuting/growth/timed_growth.py": Door("find_timed_growth", _SIZES),
-    "diagnosing/hints/growth_text.py": Door(
-        "describe_growth describe_largest describe_preparation with_advice", _WORDS
-    ),
-    "diagnosing/hints/lints.py": Door("lint_model reading_notes", _WORDS),
-    "diagnosing/hints/ranges.py": Door("range_hints", _WORDS),
-    "diagnosing/hints/recovery.py": Door("recovery_notes", _WORDS),
-    "diagnosing/hints/replaced_faults.py": Door("faults_without_super", _WORDS),
+    "hints/growth_text.py": Door("describe_growth describe_largest describe_preparation with_advice", _WORDS),
+    "hints/lints.py": Door("lint_model reading_notes", _WORDS),
+    "hints/ranges.py": Door("range_hints", _WORDS),
+    "hints/recovery.py": Door("recovery_notes", _WORDS),
+    "hints/replaced_faults.py": Door("faults_without_super", _WORDS),
     "engines/counterexamples/wording.py": Door(
         "explain_lasso explain_dead_end explain_bad_prefix describe_true", _WORDS
     ),
-    "diagnosing/hints/idle_parameters.py": Door(
+    "hints/idle_parameters.py": Door(
         "with_idle_parameters", "``without_new_proofs`` (``questions/extras.py``) checks its result."
     ),
-    "diagnosing/faults/untried.py": Door(
+    "hints/faults/untried.py": Door(
         "untried_faults untried_in faults_to_add UntriedFaults", "It proposes faults. An answer names those it covers."
     ),
 }

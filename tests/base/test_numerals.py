@@ -19,7 +19,7 @@ COUNTED = re.compile(
     r"(?! down\b)"  # in "a leader steps down", the word is a verb
 )
 
-ABOVE_ONE = {"diagnosing/hints/growth_text.py": "len(names) - 6"}
+ABOVE_ONE = {"hints/growth_text.py": "len(names) - 6"}
 """Counts that the code around them keeps above one."""
 
 

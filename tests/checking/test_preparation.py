@@ -12,7 +12,7 @@ from conclave.checking.agenda.table import RANDOM_RUNS, SOME_UNTIL_GOAL
 from conclave.checking.dispatch import dispatch
 from conclave.checking.run_engine import run_engine
 from conclave.command.show_unknown import unknown_text
-from conclave.diagnosing.hints.growth_text import describe_preparation
+from conclave.hints.growth_text import describe_preparation
 from conclave.questions.unknown import all_unknown, out_of_time
 from conclave.semantics.requests.forecast import SearchHistory
 from conclave.semantics.requests.progress import Progress

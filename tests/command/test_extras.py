@@ -115,7 +115,7 @@ RUN = ["run", f"{__file__}:Grabs", "--property", "uniqueness"]
 SLICE = "explaining.shrinking.deciding_lines.find_deciding_lines"
 OF_EVERY_CHECK = [
     SLICE,
-    "diagnosing.hints.idle_parameters.with_idle_parameters",
+    "hints.idle_parameters.with_idle_parameters",
     "explaining.shrinking.simplification._Presentation._completed",
     "explaining.shrinking.simplification.reorder_trace",
     "explaining.advice.advise.advise",
@@ -157,7 +157,7 @@ def test_json_and_python_keep_the_verdict(part, monkeypatch, capsys, caplog):
 
 def test_a_proof_keeps_its_status_and_the_line_goes_to_standard_error():
     script = (
-        "import sys, conclave.diagnosing.faults.untried as untried, conclave.command.main as command;"
+        "import sys, conclave.hints.faults.untried as untried, conclave.command.main as command;"
         "untried.untried_faults = None; sys.exit(command.main(['run', 'chang-roberts', 'n=2', '--json']))"
     )
     done = subprocess.run([sys.executable, "-c", script], capture_output=True, text=True, check=False)

@@ -42,7 +42,7 @@ WRITERS = {
     "cutoff": "as_json:cutoffs_as_list",
     "position": "as_json:position_as_dict",
     "warning": "as_json:warning_as_dict",
-    "untried_faults": "diagnosing.faults.untried:UntriedFaults.as_dict",
+    "untried_faults": "hints.faults.untried:UntriedFaults.as_dict",
     "failover": "semantics.results.outage:Failover.as_dict",
     "isolated_failover": "as_json:isolated_failover_as_dict semantics.results.outage:Failover.as_dict",
     "program_failover": "semantics.results.outage:Outage.as_dict",

@@ -8,7 +8,7 @@ import pytest
 from conclave import Election, Map, Model, Param, Party, check, rule, when
 from conclave.base.errors import UsageError
 from conclave.command.main import main
-from conclave.diagnosing.hints.idle_parameters import idle_parameters
+from conclave.hints.idle_parameters import idle_parameters
 from conclave.language.parameter_text import parameters_from_keywords, parameters_from_table, parse_parameters
 from conclave.regression.suites.grid import parse_ranges
 

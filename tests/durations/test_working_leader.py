@@ -28,8 +28,8 @@ from conclave.semantics.compiler.compile import compile_model
 from conclave.semantics.interpreter.interpreter import Interpreter
 from conclave.semantics.requests.request import Request
 from conclave.semantics.transitions.evaluate_expr import evaluator
-from tests.diagnosing.faults.renewed_lock import Lock
 from tests.engines.zones.eager_searches import Searches
+from tests.hints.faults.renewed_lock import Lock
 
 ISOLATED = "01 10 02 20"
 

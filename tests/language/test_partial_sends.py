@@ -24,7 +24,7 @@ from conclave import (
     when,
 )
 from conclave.command.main import main
-from conclave.diagnosing.faults.faults import faults_of
+from conclave.hints.faults.faults import faults_of
 from conclave.language.model import Model, State
 from conclave.loading.find_model import find_model
 from conclave.semantics.compiler.compile import compile_model

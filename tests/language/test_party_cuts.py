@@ -25,9 +25,9 @@ from conclave import (
     when,
 )
 from conclave.base.errors import ModelMistake
-from conclave.diagnosing.faults.faults import faults_of
 from conclave.engines.search.symmetry.proof import SymmetryProver
 from conclave.errors import UsageError
+from conclave.hints.faults.faults import faults_of
 from conclave.loading.find_model import find_model
 from conclave.semantics.compiler.compile import compile_model
 from tests.random_cases import cases, large

@@ -4,8 +4,8 @@ import pytest
 
 from conclave import UNLIMITED, Coordination, Map, Param, Party, Range, Var, check, invariant
 from conclave.command.main import main
-from conclave.diagnosing.faults.faults import faults_of, switched_off
 from conclave.errors import ModelMistake, UsageError
+from conclave.hints.faults.faults import faults_of, switched_off
 from conclave.language.unbounded_delay import UnboundedDelay
 from conclave.loading.find_model import find_model, shipped_models
 from conclave.models.kubernetes import Kubernetes

@@ -22,8 +22,8 @@ from conclave import (
     when,
 )
 from conclave.command.main import main
-from conclave.diagnosing.faults.faults import faults_of
 from conclave.errors import UsageError
+from conclave.hints.faults.faults import faults_of
 from conclave.semantics.interpreter.interpreter import Interpreter
 
 

@@ -14,7 +14,7 @@ Start with ``plan.py``, which lists the questions of a check, and ``agenda/table
    with wider limits. ``race_limit.py`` finds out whether races limit a proof, and ``settled_start.py`` says which
    checks can begin at a settled cluster, which limits all their proofs.
 
-``refuting/`` only proposes counterexamples to this layer, and ``diagnosing/`` only words. ``tests/trusted_core.py``
+``refuting/`` only proposes counterexamples to this layer, and ``hints/`` only words. ``tests/trusted_core.py``
 lists the doors to both, and the parts of this layer that only one tool's proofs trust.
 
 If clocks drift, ``drift/`` takes several copies of the model through steps 2 to 4.

@@ -241,7 +241,7 @@ def _add_warnings(result: Run, request: Request) -> Run:
     warnings = sorted_warnings([*result.warnings, *warnings_of(request.model, result.model)])
     lints = []
     if is_user_class(type(request.model)):
-        from conclave.diagnosing.hints.replaced_faults import faults_without_super
+        from conclave.hints.replaced_faults import faults_without_super
 
         lints = [note for note in faults_without_super(request.model) if note not in result.notes]
     return replace(

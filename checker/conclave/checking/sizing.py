@@ -361,7 +361,7 @@ class _SizeSearch:
                 continue
             if pump is not None:
                 if pump.size.keyword or not self._may_bound(result.model, pump.slot):
-                    from conclave.diagnosing.hints.growth_text import describe_growth
+                    from conclave.hints.growth_text import describe_growth
 
                     return self._probe_infinite_states(result, describe_growth(pump, result.model))
                 result = self._search(_bound_number(result.model, pump.slot, pump.size, overflow.needed))

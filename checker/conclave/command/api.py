@@ -121,9 +121,9 @@ def check(
     from conclave.checking.sizing import suggest_sizes
     from conclave.command.plain_results import with_plain_strings
     from conclave.command.reports import notebook  # noqa: F401  # registers the notebook display
-    from conclave.diagnosing.hints.idle_parameters import with_idle_parameters
     from conclave.explaining.deposals import with_deposals
     from conclave.explaining.shrinking.simplification import simplify_traces
+    from conclave.hints.idle_parameters import with_idle_parameters
     from conclave.language.diagnostics.warnings import emit_warnings
     from conclave.questions.extras import with_extra
     from conclave.semantics.native.kernels.load_kernels import load_kernels

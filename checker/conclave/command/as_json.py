@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any
 
 from conclave.base.errors import Position
 from conclave.base.version import VERSION
-from conclave.diagnosing.faults.untried import untried_in
+from conclave.hints.faults.untried import untried_in
 from conclave.language.diagnostics.warnings import ModelWarning
 from conclave.language.timers import has_instants
 from conclave.language.units import time_unit_of

@@ -17,7 +17,7 @@ from conclave.base.text import brief_of
 from conclave.command.common import options_to_repeat
 from conclave.command.show_scope import phrases_by_subject, run_together
 from conclave.command.verdict_meanings import after_faults
-from conclave.diagnosing.faults.untried import UntriedFaults, untried_faults, untried_in
+from conclave.hints.faults.untried import UntriedFaults, untried_faults, untried_in
 from conclave.language.time_values import UNIT_WARNING
 from conclave.language.units import time_unit_of
 from conclave.regression.suites.grid import NOT_CHECKED, Cell, Grid, cells_of

@@ -86,7 +86,7 @@ def replay_command(violation: Verdict, arguments: list[str], has_all_steps: bool
 
 def _further_faults(args: argparse.Namespace, result: Run) -> Iterator[str]:
     """Propose the faults that the proofs leave out."""
-    from conclave.diagnosing.faults.untried import untried_in
+    from conclave.hints.faults.untried import untried_in
 
     untried = untried_in(result)
     if untried is None:

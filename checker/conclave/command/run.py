@@ -375,7 +375,7 @@ def _with_extras(args: argparse.Namespace, request: Request, display: ProgressDi
 
 def _add_hints(args: argparse.Namespace, request: Request, result: Run) -> Run:
     """Add what helps the author, such as that a parameter has no effect, or which capacity a link needs."""
-    from conclave.diagnosing.hints.idle_parameters import with_idle_parameters
+    from conclave.hints.idle_parameters import with_idle_parameters
 
     result = with_idle_parameters(result)
     if any(verdict.overflow for verdict in result.verdicts) and not result.interrupted:
@@ -518,7 +518,7 @@ def _suggest_every_n(args: argparse.Namespace, request: Request, result: Run) ->
         if translation_error(request.model) is not None:
             return result
 
-    from conclave.diagnosing.faults.untried import untried_faults
+    from conclave.hints.faults.untried import untried_faults
 
     untried = untried_faults(request.model, is_for_every_n=True)
     faults = [] if untried is None else untried.added_to([])

@@ -114,7 +114,7 @@ def _check(args: argparse.Namespace, model: Model, name: str, properties: Sequen
 
 def _further_faults(args: argparse.Namespace, names: list[str], settings: list[str], result: UpgradeResult) -> str:
     """Propose the faults that the proofs leave out, unless the versions have declared theirs."""
-    from conclave.diagnosing.faults.untried import untried_in
+    from conclave.hints.faults.untried import untried_in
 
     if not result.holds or any(row.declared for row in result.rows):
         return ""

@@ -13,8 +13,8 @@ from conclave.base.deadline import Deadline, GaveUp
 from conclave.base.errors import ConclaveError
 from conclave.base.work import Allowance, spending
 from conclave.checking.run_engine import run_engine
-from conclave.diagnosing.faults.faults import switched_off
 from conclave.explaining.shrinking.simplification import simplify_traces
+from conclave.hints.faults.faults import switched_off
 from conclave.language.data.variant import copy_model
 from conclave.language.model import Model, Rule
 from conclave.language.parameter_text import shown_parameters

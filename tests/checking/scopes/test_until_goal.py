@@ -9,7 +9,7 @@ from conclave.base.deadline import interruptible
 from conclave.checking.agenda.table import ALL_UNTIL_GOAL, SOME_UNTIL_GOAL
 from conclave.checking.dispatch import dispatch
 from conclave.checking.run_engine import run_engine
-from conclave.diagnosing.easier_answers import describe_answers
+from conclave.hints.easier_answers import describe_answers
 from conclave.semantics.requests.request import Request
 from tests.checking.agenda.pacing import only, work
 from tests.checking.scopes.heartbeats import FOLDS

@@ -11,7 +11,7 @@ from conclave.command.common import EXIT_OK, EXIT_USAGE
 from conclave.command.main import main
 from conclave.command.manual.pages import pages
 from conclave.command.progress import progress_line
-from conclave.diagnosing.faults import faults
+from conclave.hints.faults import faults
 from conclave.semantics.requests.progress import Progress
 from conclave.semantics.results.election_properties import NO_DEPOSAL, election_property_names
 

@@ -8,8 +8,8 @@ import pytest
 
 from conclave import UNLIMITED, Election, Instant, Param, Party, Var, invariant, reachable, timeout
 from conclave.command.main import main
-from conclave.diagnosing.faults.faults import faults_of, in_units_of
 from conclave.errors import ModelMistake, UsageError
+from conclave.hints.faults.faults import faults_of, in_units_of
 from conclave.semantics.results.scope_text import describe_faults
 from tests.engines.zones.clock_models import Abstaining, Row, signs
 

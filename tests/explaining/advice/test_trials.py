@@ -10,8 +10,8 @@ from conclave.command.main import main
 from conclave.explaining.advice import advise
 from conclave.explaining.advice.terms import declare_term
 from conclave.workers.runner import Runner
-from tests.diagnosing.hints.flawed_elections import HASTY, HEAD, STALE, STANDBY, TIES, advice_of, explore
 from tests.editing import edited
+from tests.hints.flawed_elections import HASTY, HEAD, STALE, STANDBY, TIES, advice_of, explore
 from tests.language.snippets import load_class
 from tests.random_cases import cases
 

@@ -5,8 +5,8 @@ import pytest
 from conclave import Network, Param, Party, Var, measure_failover, receive, restart_timer, timeout, when
 from conclave.language.isolation import describe_working_leader, is_working_leader
 from conclave.models.kubernetes import Kubernetes
-from tests.diagnosing.faults.renewed_lock import Lock
 from tests.explaining.failover.standby import Standby
+from tests.hints.faults.renewed_lock import Lock
 
 
 class Trio(Standby):

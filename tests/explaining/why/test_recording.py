@@ -15,10 +15,10 @@ from conclave import (
     timeout,
     when,
 )
-from conclave.diagnosing.recording.events import Cell, ValueKind, inputs_of
-from conclave.diagnosing.recording.recorder import Recorder
 from conclave.explaining.why.slicing.history import History, StartCause
 from conclave.explaining.why.slicing.possible_effects import possible_effects
+from conclave.hints.recording.events import Cell, ValueKind, inputs_of
+from conclave.hints.recording.recorder import Recorder
 from conclave.language.steps import Step
 from conclave.language.timeouts.timing import timing_of
 from tests.explaining.why.histories import Watch, history_of

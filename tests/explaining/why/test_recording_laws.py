@@ -7,10 +7,10 @@ from random import Random
 import pytest
 
 from conclave import Model
-from conclave.diagnosing.recording.cells import cell_name, show_cell
-from conclave.diagnosing.recording.events import Recording, inputs_of
-from conclave.diagnosing.recording.recorder import Recorder
 from conclave.explaining.why.slicing.possible_effects import PossibleEffect, possible_effects
+from conclave.hints.recording.cells import cell_name, show_cell
+from conclave.hints.recording.events import Recording, inputs_of
+from conclave.hints.recording.recorder import Recorder
 from conclave.language.model import State
 from conclave.language.timeouts.waits import wait
 from conclave.semantics.interpreter.instrumented import user_functions

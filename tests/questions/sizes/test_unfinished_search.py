@@ -8,9 +8,9 @@ from random import Random
 import pytest
 
 from conclave import check
-from conclave.diagnosing.hints.growth_text import describe_largest, with_advice
 from conclave.engines.search.exploration import explore
 from conclave.engines.search.persistence import Persistence
+from conclave.hints.growth_text import describe_largest, with_advice
 from conclave.language.data.sizes import resized
 from conclave.loading.find_model import find_model
 from conclave.semantics.requests.request import Request

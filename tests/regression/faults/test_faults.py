@@ -18,7 +18,7 @@ import pytest
 from conclave import check, check_faults
 from conclave.base.errors import UsageError
 from conclave.command.main import main
-from conclave.diagnosing.faults.faults import faults_of, pairs_of
+from conclave.hints.faults.faults import faults_of, pairs_of
 from conclave.loading.find_model import find_model
 from conclave.regression.faults import schedule
 from conclave.regression.faults.schedule import FaultSchedule

@@ -15,7 +15,7 @@ import pytest
 from conclave import check, check_faults
 from conclave.checking.sizing import fit_sizes
 from conclave.command.main import main
-from conclave.diagnosing.faults.faults import faults_of, switched_off
+from conclave.hints.faults.faults import faults_of, switched_off
 from conclave.language.faults.clocks import Clocks
 from conclave.language.faults.links import UnreliableLinks
 from conclave.language.model import Model

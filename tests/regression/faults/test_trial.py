@@ -6,7 +6,7 @@ from itertools import count, permutations
 import pytest
 
 from conclave.base.scheduler import Scheduler
-from conclave.diagnosing.faults.faults import NO_FAULT
+from conclave.hints.faults.faults import NO_FAULT
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.models.chang_roberts import ChangRoberts
 from conclave.regression.faults.job import Report

@@ -180,7 +180,7 @@ class Agenda:
         alone = threshold(budgets.WORK_ALONE, low=0.0)
         is_late = limit is not None and self._runner.elapsed > min(alone, _SHARE_OF_LIMIT_ALONE * limit)
         if not self._is_long and (self._tally.spent > self._work_alone or is_late):
-            from conclave.diagnosing.easier_answers import describe_random_violation
+            from conclave.hints.easier_answers import describe_random_violation
 
             self._is_long = True
             for verdict in (one for one in self._sampled if one.engine != REPLAY):

@@ -7,7 +7,7 @@ from conclave.base.deadline import Cause
 from conclave.base.exact import exact_text
 from conclave.checking.agenda.standing import Standing
 from conclave.checking.further.changing_leaders import MAY_TAKE_TURNS
-from conclave.diagnosing.easier_answers import evidence_for_unknowns
+from conclave.hints.easier_answers import evidence_for_unknowns
 from conclave.language.model import Model
 from conclave.language.timeouts.parameters import LONGEST_STALL
 from conclave.questions.ledger import KeptVerdict

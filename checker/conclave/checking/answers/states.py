@@ -17,8 +17,8 @@ from conclave.base.extras import extra
 from conclave.base.numerals import plural
 from conclave.base.text import Text
 from conclave.base.work import unmetered
-from conclave.diagnosing.hints.lints import lint_model, reading_notes
 from conclave.engines.search.exploration import Exploration
+from conclave.hints.lints import lint_model, reading_notes
 from conclave.language.model import Model
 from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import NO_MODEL_ERROR, Property, Scope
@@ -202,7 +202,7 @@ def stop_reason(exploration: Exploration) -> Stop | None:
         f"with {plural(search.frontier, 'state')} in the frontier"
     )
 
-    from conclave.diagnosing.hints.growth_text import with_advice
+    from conclave.hints.growth_text import with_advice
 
     persistent = exploration.persistent
     cause = exploration.request.deadline.cause_of(Cause.INTERRUPT)

@@ -34,7 +34,7 @@ def remarks(check: Check, compiled: Sequence[CompiledSteps]) -> Iterator[Evidenc
         yield ROOM_FOR_DUPLICATES
     yield from (Assumed(proof.property, [*assumed_reachable(check.request.model)]) for proof in check.proofs)
     if any(verdict.property == "recovery" for verdict in result.verdicts):
-        from conclave.diagnosing.hints.recovery import recovery_notes
+        from conclave.hints.recovery import recovery_notes
 
         yield from only_runs(recovery_notes(result))
 
@@ -66,7 +66,7 @@ def _hints(check: Check) -> list[str]:
 
 def _hints_on_errors(check: Check) -> Iterator[str]:
     if any(verdict.trace is not None and verdict.trace.fault for verdict in check.result.verdicts):
-        from conclave.diagnosing.hints.ranges import range_hints
+        from conclave.hints.ranges import range_hints
 
         yield from dict.fromkeys(range_hints(check.result))
 

@@ -11,7 +11,7 @@ from dataclasses import replace
 from conclave.base.errors import ModelFault, ModelMistake, UsageError
 from conclave.checking.scopes.report import CheckScope, Report, StandInAnswer, replayed
 from conclave.checking.scopes.sequence import EasierScope, shorter_stalls, without_stalls
-from conclave.diagnosing.easier_answers import describe_answers, is_within, weaker_answers
+from conclave.hints.easier_answers import describe_answers, is_within, weaker_answers
 from conclave.language.model import Model
 from conclave.language.units import with_unit
 from conclave.questions.follow_up import as_search

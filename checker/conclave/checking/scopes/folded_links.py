@@ -13,7 +13,7 @@ from conclave.base.errors import ModelFault, ModelMistake, UsageError
 from conclave.checking.scopes.any_stall import any_stall
 from conclave.checking.scopes.report import CheckScope, Report
 from conclave.checking.scopes.sequence import EasierScope
-from conclave.diagnosing.easier_answers import describe_answers
+from conclave.hints.easier_answers import describe_answers
 from conclave.language.timeouts.parameters import LONGEST_STALL
 from conclave.language.timeouts.timing import timing_of
 from conclave.questions.search import FoldedSearch

@@ -12,7 +12,7 @@ from conclave.base.deadline import interruptible
 from conclave.base.errors import ModelFault, ModelMistake, UsageError
 from conclave.checking.scopes.report import CheckScope, Report, StandInAnswer
 from conclave.checking.scopes.sequence import EasierScope, fewer_nodes, shorter_stalls
-from conclave.diagnosing.easier_answers import describe_answers, describe_random_violation
+from conclave.hints.easier_answers import describe_answers, describe_random_violation
 from conclave.semantics.requests.request import Request
 from conclave.semantics.requests.simulation_options import SEED
 from conclave.semantics.results.verdict import Outcome, Verdict

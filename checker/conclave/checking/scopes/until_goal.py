@@ -10,7 +10,7 @@ from contextlib import suppress
 
 from conclave.base.errors import ModelFault, ModelMistake
 from conclave.checking.scopes.report import CheckScope, Report, StandInAnswer
-from conclave.diagnosing.easier_answers import describe_verdict
+from conclave.hints.easier_answers import describe_verdict
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.questions.ahead import JobsAhead
 from conclave.questions.ledger import is_finding

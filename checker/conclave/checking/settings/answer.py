@@ -37,7 +37,6 @@ from conclave.checking.settings.sampling import OwnCallback, Sampling, ending_te
 from conclave.checking.settings.scope import assumed_in_box, covered_runs, cutoffs_in_box, proviso_in_box
 from conclave.checking.settings.spot_checks import SpotChecks
 from conclave.checking.settings.standstills import faces_against_standstills, may_stop_anywhere, standstill_in_tiles
-from conclave.diagnosing.faults.untried import UntriedFaults, faults_to_add, untried_faults, untried_in
 from conclave.engines.settings.cover import Cover
 from conclave.engines.settings.failover import Failover, longest_failover
 from conclave.engines.settings.formula import Condition, Cube
@@ -47,6 +46,7 @@ from conclave.engines.settings.oracle import Kind
 from conclave.engines.settings.polytope import Face, Polytope, point_of, satisfies, setting_of
 from conclave.engines.settings.samples import Interval, room
 from conclave.engines.settings.summary import Summary, summarize
+from conclave.hints.faults.untried import UntriedFaults, faults_to_add, untried_faults, untried_in
 from conclave.language.diagnostics.warnings import warnings_of
 from conclave.language.isolation import describe_counted_leader
 from conclave.language.parameter_text import shown_parameters

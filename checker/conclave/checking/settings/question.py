@@ -18,12 +18,12 @@ from conclave.base.open_time import CannotOpen
 from conclave.checking.settings.axes import Axis, axes_of, can_be_sampled, has_time
 from conclave.checking.settings.opening import open_around, open_model
 from conclave.checking.settings.ranges import Box, Commands, RangeWithUnits
-from conclave.diagnosing.faults.untried import faults_to_add
 from conclave.engines.settings.confirmation import existing_point
 from conclave.engines.settings.notation import lattice_texts
 from conclave.engines.settings.parametric import ParametricAutomaton
 from conclave.engines.settings.polytope import Setting, point_of, setting_of
 from conclave.engines.settings.samples import round_setting
+from conclave.hints.faults.untried import faults_to_add
 from conclave.language.classes.referenced_names import reachable_names
 from conclave.language.model import Model
 from conclave.language.parameter_text import instantiate, parse_parameters, shown_parameters

@@ -12,9 +12,9 @@ from conclave.base.deadline import Cause
 from conclave.base.errors import UsageError
 from conclave.base.exact import as_fraction, with_rounded_times
 from conclave.checking.settings.ranges import box_text, setting_text
-from conclave.diagnosing.faults.untried import UntriedFaults
 from conclave.engines.settings.lattice import DENSE, Lattice
 from conclave.engines.settings.polytope import Face, Polytope, point_of, satisfies
+from conclave.hints.faults.untried import UntriedFaults
 from conclave.language.diagnostics.warnings import ModelWarning
 from conclave.language.parameter_text import format_title
 from conclave.semantics.results.cutoffs import Cutoff, describe_cutoffs

@@ -17,7 +17,7 @@ from conclave.base.work import Allowance, remaining_work, spending, unmetered
 from conclave.base.worker import Worker, wait_for_message
 from conclave.checking.run_engine import run_engine
 from conclave.checking.settings.scope import covered_runs
-from conclave.diagnosing.hints.idle_parameters import with_idle_parameters
+from conclave.hints.idle_parameters import with_idle_parameters
 from conclave.language.data.variant import copy_model
 from conclave.language.diagnostics.warnings import ModelWarning
 from conclave.language.model import Model

@@ -22,8 +22,8 @@ from conclave.checking.settings.ranges import Commands
 from conclave.checking.settings.result import Bug, Faces
 from conclave.checking.settings.sample_checks import SampleChecks, Setting, SettingResult, unpack_failure
 from conclave.checking.settings.sampled import SampledBug, SampledSetting, SampledSettings, Side, value_text
-from conclave.diagnosing.faults.untried import UntriedFaults, untried_faults
 from conclave.engines.settings.polytope import Face, Polytope
+from conclave.hints.faults.untried import UntriedFaults, untried_faults
 from conclave.language.diagnostics.warnings import warnings_of
 from conclave.language.isolation import describe_counted_leader
 from conclave.language.model import Model

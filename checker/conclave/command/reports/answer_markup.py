@@ -19,13 +19,13 @@ from conclave.command.reports.flow import LONG_RUN
 from conclave.command.reports.markup import Markup, compressed_markup, element, join
 from conclave.command.reports.state_table import StateTable
 from conclave.command.reports.why_markup import findings_markup
-from conclave.diagnosing.recording.events import Cell
 from conclave.explaining.answers import Section
 from conclave.explaining.expression_limits import evaluate_limited, expression_limits
 from conclave.explaining.shrinking.effort import Effort
 from conclave.explaining.why.finding_rows import without_details
 from conclave.explaining.why.questions.answering import WhyAnswerer
 from conclave.explaining.why.questions.question import WhyQuestion, parse_question
+from conclave.hints.recording.events import Cell
 from conclave.semantics.interpreter.subject import Traits
 from conclave.semantics.results.verdict import Verdict
 from conclave.semantics.traces.trace import Trace

@@ -14,8 +14,8 @@ from conclave.command.reports.page import paragraph, warning_boxes
 from conclave.command.reports.sequence.svg import sequence_svg
 from conclave.command.reports.text import trace_text
 from conclave.command.reports.why_markup import why_markup
-from conclave.diagnosing.faults.untried import untried_in
 from conclave.explaining.timing.clock_rates import footnote
+from conclave.hints.faults.untried import untried_in
 from conclave.semantics.results.verdict import Run, Verdict
 from conclave.semantics.traces.display_hooks import picture_renderers, text_renderers
 

@@ -30,7 +30,7 @@ from conclave.command.reports.sequence.svg import sequence_svg
 from conclave.command.reports.several_markup import numbered_runs
 from conclave.command.reports.standalone.standalone_page import EmbeddedExplorer, embedded_explorer, explorer_scripts
 from conclave.command.reports.text import describe_cost
-from conclave.diagnosing.faults.untried import untried_in
+from conclave.hints.faults.untried import untried_in
 from conclave.language.diagnostics.source_positions import is_conclave_file
 from conclave.language.units import time_unit_of
 from conclave.semantics.results.coverage import UnreachedLines

@@ -8,5 +8,5 @@ Only ``conclave run`` and the function ``check`` ask for advice, so suites and g
 
 Advice must hide no bug. It changes the model or a setting, and never proposes fewer faults, more fairness or urgency,
 or a weaker claim: each of these also makes a wrong algorithm pass.
-``tests/diagnosing/hints/test_advice.py`` follows each kind of advice to the letter.
+``tests/hints/test_advice.py`` follows each kind of advice to the letter.
 """

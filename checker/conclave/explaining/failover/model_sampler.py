@@ -21,7 +21,6 @@ from conclave.base.exact import as_fraction, exact
 from conclave.base.numerals import format_count
 from conclave.base.waiting import Threads
 from conclave.checking.settled_start import from_settled
-from conclave.diagnosing.hints.idle_parameters import idle_in_model, idle_warnings
 from conclave.engines.search.exploration import compile_for_search
 from conclave.engines.search.restored_runs import FullLink
 from conclave.engines.zones.failovers import MAX_STEPS, FailoverWalker, Waits
@@ -34,6 +33,7 @@ from conclave.explaining.failover.experiment import Experiment
 from conclave.explaining.failover.healing import require_lasting
 from conclave.explaining.failover.periods import Period, has_open_cycle, period_of
 from conclave.explaining.failover.sampler import Sampler
+from conclave.hints.idle_parameters import idle_in_model, idle_warnings
 from conclave.language.classes.bytecode import is_environment_class
 from conclave.language.data.counters import with_dead_counters_of
 from conclave.language.data.sizes import Overflow, SizesTooLarge, open_sizes, resized

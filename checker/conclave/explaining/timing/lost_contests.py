@@ -12,7 +12,6 @@ from functools import partial
 from typing import NamedTuple
 
 from conclave.base.exact import exact
-from conclave.diagnosing.recording.cells import StatePath, value_at
 from conclave.explaining.timing.passed_instants import passed_instant, with_moved_instant
 from conclave.explaining.timing.sums import (
     DELAY,
@@ -30,6 +29,7 @@ from conclave.explaining.timing.sums import (
 from conclave.explaining.why.blame import FaultEvents
 from conclave.explaining.why.causality import CausalGraph, differences
 from conclave.explaining.why.counterfactual import Counterfactual
+from conclave.hints.recording.cells import StatePath, value_at
 from conclave.language.data.types import Plain
 from conclave.language.faults.skew import OFFSET_VARIABLES
 from conclave.language.model import Model, State

@@ -14,11 +14,11 @@ from operator import attrgetter
 from typing import NamedTuple
 
 from conclave.base.deadline import GaveUp
-from conclave.diagnosing.recording.cells import StatePath, value_at
 from conclave.engines.counterexamples.wording import describe_parties
 from conclave.explaining.why.arrows import Arrow, MessageOutcome
 from conclave.explaining.why.causality import CausalGraph, link_of
 from conclave.explaining.why.counterfactual import Counterfactual, Intervention
+from conclave.hints.recording.cells import StatePath, value_at
 from conclave.language.classes.bound_rules import Expiry
 from conclave.language.data.data_types import ClassType, UnionType
 from conclave.language.data.types import MapType, Plain, Type

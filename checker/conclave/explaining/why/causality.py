@@ -10,8 +10,8 @@ from dataclasses import dataclass
 from functools import cached_property
 
 from conclave.base.work import TRIAL_STEP, portion, spend
-from conclave.diagnosing.recording.cells import StatePath, value_at, with_values
 from conclave.explaining.why.arrows import Arrow, arrows_of
+from conclave.hints.recording.cells import StatePath, value_at, with_values
 from conclave.language.data.types import MapType, Plain, Type
 from conclave.language.model import Model, State
 from conclave.semantics.interpreter.interpreter import Interpreter, Message

@@ -15,11 +15,11 @@ from random import Random
 from conclave.base.deadline import check_deadlines
 from conclave.base.errors import ConclaveError
 from conclave.base.work import TRIAL_STEP, spend
-from conclave.diagnosing.recording.cells import StatePath
 from conclave.explaining.why.arrows import Arrow
 from conclave.explaining.why.causality import link_of
 from conclave.explaining.why.continuation import Goal, Schedule, attains, earliest_schedule, loop_schedule
 from conclave.explaining.why.rerun import RunExtension, RunPoint
+from conclave.hints.recording.cells import StatePath
 from conclave.language.data.counters import normal_form, reset_dead_counters
 from conclave.language.data.types import Plain
 from conclave.language.formulas.formula import Always, Formula, is_ctl, is_propositional

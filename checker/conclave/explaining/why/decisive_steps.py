@@ -10,9 +10,9 @@ from collections.abc import Callable, Collection, Iterator, Mapping
 from contextlib import suppress
 
 from conclave.base.errors import ConclaveError
-from conclave.diagnosing.recording.cells import StatePath, value_at, with_values
 from conclave.engines.counterexamples.confirm import atom_function
 from conclave.explaining.why.causality import CausalGraph
+from conclave.hints.recording.cells import StatePath, value_at, with_values
 from conclave.language.data.types import Plain
 from conclave.language.formulas.formula import Formula, atoms_of
 from conclave.language.model import Model, State

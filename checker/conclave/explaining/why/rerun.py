@@ -7,8 +7,8 @@ These go first. Otherwise the new run would stop there, and any change would see
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
 
-from conclave.diagnosing.recording.cells import StatePath, value_at, with_values
 from conclave.explaining.why.causality import link_of
+from conclave.hints.recording.cells import StatePath, value_at, with_values
 from conclave.language.model import Rule, State
 from conclave.language.rules import Pace, RuleKind
 from conclave.language.steps import Step

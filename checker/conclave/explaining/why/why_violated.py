@@ -14,11 +14,11 @@ from contextlib import suppress
 from dataclasses import replace
 
 from conclave.base.errors import ConclaveError
-from conclave.diagnosing.recording.cells import StatePath, value_at, with_values
 from conclave.engines.counterexamples.wording import describe_random_choices, is_zeno
 from conclave.explaining.why.blame import BlameAnalysis, FaultEvents, Hypothesis, deliver_in_order
 from conclave.explaining.why.causality import Dependency
 from conclave.explaining.why.counterfactual import Counterfactual, Intervention
+from conclave.hints.recording.cells import StatePath, value_at, with_values
 from conclave.language.classes.bound_rules import Expiry
 from conclave.language.data.types import Plain
 from conclave.language.properties import Property

@@ -9,7 +9,7 @@ to the letter: ``remedies.py`` has the shared ones, and ``tests/loading/test_sli
 A *warning* is allowed only if the model is checked as it is written, and a comment at the call says why it is harmless;
 if a part of the model would be dropped or get another meaning, raise ``ModelMistake``. Call ``warn`` (``warnings.py``)
 with the bound model: from ``Model.__init__`` if the class and its parameters suffice, from
-``semantics/compiler/checks.py`` if it takes the source of a method, and from ``diagnosing/hints/`` if it takes a
+``semantics/compiler/checks.py`` if it takes the source of a method, and from ``hints/`` if it takes a
 search. The smallest example is ``demote_to_warnings`` in the second, and ``semantics/frontend/constant_tests.py`` shows
 where a mistake ends and a warning begins. ``names_in_user_code`` tells which names the author's methods mention, and
 ``member_position`` gives the line of a declaration. The ``kind`` of a warning is a short tag for ``--json``: reuse one

@@ -16,7 +16,7 @@ from conclave.base.deadline import Deadline, GaveUp, interruptible, reraising_ct
 from conclave.base.errors import ConclaveError, ModelMistake, UsageError
 from conclave.base.work import Allowance, recording_backstops, spending
 from conclave.checking.run_engine import run_engine
-from conclave.diagnosing.faults.faults import faults_of
+from conclave.hints.faults.faults import faults_of
 from conclave.language.faults.skew import SKEW
 from conclave.language.model import Model
 from conclave.language.parameter_text import shown_parameters

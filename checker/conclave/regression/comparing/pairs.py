@@ -20,8 +20,8 @@ from conclave.base.commands import command_line
 from conclave.base.deadline import Deadline
 from conclave.base.errors import ConclaveError, UsageError
 from conclave.base.work import part_of
-from conclave.diagnosing.faults.faults import faults_of, in_units_of
 from conclave.explaining.shrinking.simplification import simplify_traces
+from conclave.hints.faults.faults import faults_of, in_units_of
 from conclave.language.faults.survived import survived_faults
 from conclave.language.model import Model
 from conclave.language.parameter_text import parse_parameters, shown_parameters

@@ -10,7 +10,7 @@ from itertools import combinations
 from typing import Any, NamedTuple
 
 from conclave.base.errors import NoEffect, UsageError
-from conclave.diagnosing.faults.faults import switched_off
+from conclave.hints.faults.faults import switched_off
 from conclave.language.faults.rollouts import NO_STUCK_ROLLOUT, NO_UPGRADE, has_rollout, may_get_stuck
 from conclave.language.faults.upgrades import Rollout, releases_of, starts_in_rollout
 from conclave.language.model import Model

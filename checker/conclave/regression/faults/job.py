@@ -19,9 +19,9 @@ from conclave.base.stack import call_on_large_stack
 from conclave.base.work import Total, tallying
 from conclave.checking.engine import engines
 from conclave.checking.run_engine import run_engine
-from conclave.diagnosing.faults.faults import Fault, has_timed_links, rules_of, switched_off
-from conclave.diagnosing.hints.idle_parameters import idle_parameters
 from conclave.explaining.shrinking.simplification import simplify_traces
+from conclave.hints.faults.faults import Fault, has_timed_links, rules_of, switched_off
+from conclave.hints.idle_parameters import idle_parameters
 from conclave.language.isolation import describe_counted_leader
 from conclave.language.model import Model
 from conclave.language.parameter_text import instantiate

@@ -9,8 +9,8 @@ from contextlib import suppress
 from dataclasses import replace
 
 from conclave.base.errors import ConclaveError
-from conclave.diagnosing.faults import faults
-from conclave.diagnosing.faults.faults import NO_FAULT, NO_FURTHER_FAULT, Fault
+from conclave.hints.faults import faults
+from conclave.hints.faults.faults import NO_FAULT, NO_FURTHER_FAULT, Fault
 from conclave.language.parameter_text import format_title, instantiate
 from conclave.language.timeouts.timing import timing_of
 from conclave.questions.time_method import time_method

@@ -21,7 +21,7 @@ from conclave.base.extras import extra
 from conclave.base.scheduler import FIRST_TURN_SECONDS, Scheduler
 from conclave.base.worker import Worker, wait_for_message
 from conclave.checking.isolated_failover import isolated_failover
-from conclave.diagnosing.faults import faults
+from conclave.hints.faults import faults
 from conclave.language.parameter_text import instantiate
 from conclave.language.timeouts.timing import timing_of
 from conclave.language.units import time_unit_of

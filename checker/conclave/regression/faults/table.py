@@ -6,8 +6,8 @@ from dataclasses import replace
 from conclave.base.deadline import Deadline
 from conclave.base.numerals import plural
 from conclave.base.text import Summarized
-from conclave.diagnosing.faults import faults
-from conclave.diagnosing.faults.faults import NO_FURTHER_FAULT
+from conclave.hints.faults import faults
+from conclave.hints.faults.faults import NO_FURTHER_FAULT
 from conclave.language.diagnostics.warnings import sorted_warnings
 from conclave.language.timeouts.competition import competing_timing
 from conclave.regression.faults.job import RECORD

@@ -17,7 +17,7 @@ from conclave.base.scheduler import FIRST_TURN_SECONDS, TRUST, Contender
 from conclave.base.text import Text, join_clauses
 from conclave.base.work import BACKSTOP_FACTOR, BACKSTOP_MARGIN_SECONDS
 from conclave.base.worker import Worker
-from conclave.diagnosing.faults.faults import Fault
+from conclave.hints.faults.faults import Fault
 from conclave.regression.faults.job import RECORD, Report
 from conclave.regression.faults.rows import FaultRow
 from conclave.semantics.results.engine_names import EXPLORER, SIMULATE

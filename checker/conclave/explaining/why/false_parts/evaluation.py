@@ -17,8 +17,8 @@ from typing import Any, NamedTuple
 
 from conclave.base.annotations import signature_of
 from conclave.base.deadline import check_deadlines
-from conclave.diagnosing.recording.rewriting import stored_names, text_of
 from conclave.explaining.why.false_parts.scope import Formatter, Scope
+from conclave.hints.recording.rewriting import stored_names, text_of
 from conclave.language.data.values import make_live
 from conclave.semantics.frontend.source import mutated_names, tree_at
 from conclave.semantics.results.condition import Condition, NamedValues

@@ -8,7 +8,7 @@ from functools import lru_cache
 from types import CodeType, ModuleType
 from typing import Any
 
-from conclave.diagnosing.recording.rewriting import stored_names, text_of
+from conclave.hints.recording.rewriting import stored_names, text_of
 from conclave.semantics.frontend.source import node_position
 from conclave.semantics.results.condition import Condition, NamedValues
 

@@ -12,8 +12,6 @@ from itertools import zip_longest
 from typing import Any
 
 from conclave.base.numerals import plural
-from conclave.diagnosing.recording.cells import show_cell
-from conclave.diagnosing.recording.events import Cell, Value, cells_read
 from conclave.explaining.answers import Section, WhyAnswer
 from conclave.explaining.expressions.expression_names import SELF, outer_names
 from conclave.explaining.expressions.shortening import shortened, with_magnitudes
@@ -29,6 +27,8 @@ from conclave.explaining.why.questions.values import ValueAnswers
 from conclave.explaining.why.slicing.history import LOOK_BACK, History
 from conclave.explaining.why.slicing.obstacles import describe_state
 from conclave.explaining.why.slicing.wording import Wording, own_names
+from conclave.hints.recording.cells import show_cell
+from conclave.hints.recording.events import Cell, Value, cells_read
 from conclave.language.formulas.formula import Formula
 from conclave.language.properties import Property
 from conclave.semantics.results.deciding_lines import DecidingFact, DecidingLine, Reading

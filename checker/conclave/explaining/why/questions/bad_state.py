@@ -12,12 +12,12 @@ from itertools import combinations
 from typing import Any
 
 from conclave.base.errors import ModelFault, Position
-from conclave.diagnosing.recording.cells import cell_name, changed_cells
-from conclave.diagnosing.recording.events import BranchKind, Cell, Recording, Site, cells_read
 from conclave.engines.counterexamples.confirm import Observer, atom_function
 from conclave.explaining.why.questions.listing import Listing
 from conclave.explaining.why.questions.reads import calls_by_node, cells_behind, questions_about
 from conclave.explaining.why.slicing.wording import false_part
+from conclave.hints.recording.cells import cell_name, changed_cells
+from conclave.hints.recording.events import BranchKind, Cell, Recording, Site, cells_read
 from conclave.language.classes.referenced_names import reachable_names
 from conclave.language.data.shallow_copy import shallow_copy
 from conclave.language.diagnostics.source_positions import position_of

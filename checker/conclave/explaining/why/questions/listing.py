@@ -5,8 +5,16 @@ import re
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 
-from conclave.diagnosing.recording.cells import cell_name, cell_type
-from conclave.diagnosing.recording.events import (
+from conclave.explaining.why.slicing.addressing import Addressing
+from conclave.explaining.why.slicing.wording import (
+    Wording,
+    is_from_helper,
+    is_trivial,
+    reads_only_arguments,
+    reads_state,
+)
+from conclave.hints.recording.cells import cell_name, cell_type
+from conclave.hints.recording.events import (
     Branch,
     BranchKind,
     Effect,
@@ -15,14 +23,6 @@ from conclave.diagnosing.recording.events import (
     Value,
     Write,
     inputs_of,
-)
-from conclave.explaining.why.slicing.addressing import Addressing
-from conclave.explaining.why.slicing.wording import (
-    Wording,
-    is_from_helper,
-    is_trivial,
-    reads_only_arguments,
-    reads_state,
 )
 from conclave.semantics.results.deciding_lines import DecidingLine, Reading
 

@@ -9,12 +9,12 @@ from itertools import groupby
 from operator import itemgetter
 from typing import Any, NamedTuple
 
-from conclave.diagnosing.recording.events import Cell, cells_read
 from conclave.engines.counterexamples.confirm import Observer, goals_of
 from conclave.explaining.why.questions.reads import cells_behind, questions_about
 from conclave.explaining.why.questions.rule_table import RuleTable
 from conclave.explaining.why.slicing.obstacles import is_own_rule
 from conclave.explaining.why.slicing.wording import Wording
+from conclave.hints.recording.events import Cell, cells_read
 from conclave.language.data.types import Plain
 from conclave.language.election import Election
 from conclave.language.formulas.formula import (

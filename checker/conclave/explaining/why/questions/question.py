@@ -5,10 +5,10 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 
 from conclave.base.errors import UsageError
-from conclave.diagnosing.recording.cells import cell_name, cell_type
-from conclave.diagnosing.recording.events import Cell
 from conclave.explaining.expressions.user_expressions import parse_expression
 from conclave.explaining.node_versions import written_name
+from conclave.hints.recording.cells import cell_name, cell_type
+from conclave.hints.recording.events import Cell
 from conclave.language.data.data_types import UnionType
 from conclave.language.data.types import MapType, OptionalType, Plain, RecordType, Type
 from conclave.language.diagnostics.mistakes import did_you_mean

@@ -4,9 +4,9 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import partial
 from typing import Any
 
-from conclave.diagnosing.recording.cells import cell_name, cell_type
-from conclave.diagnosing.recording.events import Cell, Value
 from conclave.explaining.why.slicing.wording import Wording, own_names
+from conclave.hints.recording.cells import cell_name, cell_type
+from conclave.hints.recording.events import Cell, Value
 from conclave.language.data.read_tracking import locations_read
 from conclave.language.data.types import BoolType, MapType
 from conclave.language.model import Model

@@ -13,7 +13,6 @@ from typing import NamedTuple
 
 from conclave.base.errors import Beyond, Position
 from conclave.base.work import portion
-from conclave.diagnosing.recording.events import Branch, Recording
 from conclave.explaining.node_versions import is_of_other_version, owner_of
 from conclave.explaining.why.continuation import is_scheduled
 from conclave.explaining.why.finding_rows import join_labels
@@ -21,6 +20,7 @@ from conclave.explaining.why.questions.rules import why_stopped
 from conclave.explaining.why.slicing.history import Point
 from conclave.explaining.why.slicing.obstacles import Obstacles, actor_of, instance_of, is_idle, is_own_rule
 from conclave.explaining.why.slicing.wording import Wording, reads_only_arguments
+from conclave.hints.recording.events import Branch, Recording
 from conclave.language.data.types import Plain
 from conclave.language.model import Rule
 from conclave.language.steps import Step

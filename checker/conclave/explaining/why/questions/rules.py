@@ -10,8 +10,6 @@ from itertools import islice, pairwise, takewhile
 
 from conclave.base.errors import Beyond, Disabled
 from conclave.base.numerals import plural
-from conclave.diagnosing.recording.cells import cell_value
-from conclave.diagnosing.recording.events import Cell
 from conclave.explaining.answers import Section
 from conclave.explaining.node_versions import is_of_other_version, owner_of, release_of
 from conclave.explaining.why.arrows import MessageOutcome
@@ -21,6 +19,8 @@ from conclave.explaining.why.questions.question import RulePattern
 from conclave.explaining.why.questions.values import ValueAnswers
 from conclave.explaining.why.slicing.history import Point, StartCause
 from conclave.explaining.why.slicing.obstacles import describe_state, describe_times
+from conclave.hints.recording.cells import cell_value
+from conclave.hints.recording.events import Cell
 from conclave.language.data.read_tracking import locations_read
 from conclave.language.data.types import Plain
 from conclave.language.data.values import to_view

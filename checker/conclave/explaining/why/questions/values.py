@@ -12,8 +12,6 @@ from operator import ne
 
 from conclave.base.numerals import plural
 from conclave.base.work import RECORDED_STEP, spend
-from conclave.diagnosing.recording.cells import cell_name, cell_value, show_cell
-from conclave.diagnosing.recording.events import Cell, Restart, Write
 from conclave.explaining.answers import Section
 from conclave.explaining.node_versions import declaring_class
 from conclave.explaining.why.questions.listing import Listing
@@ -21,6 +19,8 @@ from conclave.explaining.why.questions.reads import cells_behind
 from conclave.explaining.why.slicing.aims import Aim, change_of
 from conclave.explaining.why.slicing.obstacles import Obstacle, Obstacles, describe_state
 from conclave.explaining.why.slicing.possible_effects import EffectKind
+from conclave.hints.recording.cells import cell_name, cell_value, show_cell
+from conclave.hints.recording.events import Cell, Restart, Write
 from conclave.language.classes.overriding import member_position
 from conclave.language.data.values import to_view
 from conclave.language.diagnostics.source_positions import is_checker_file, is_environment_file

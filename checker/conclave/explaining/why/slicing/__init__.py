@@ -1,4 +1,4 @@
-"""Links the recorded steps of a run (``diagnosing/recording/``), so that ``questions`` can follow values back.
+"""Links the recorded steps of a run (``hints/recording/``), so that ``questions`` can follow values back.
 
 Start with ``history.py``, which knows who wrote a cell, sent a message, or started a timer.
 ``wording.py`` gives each line its values and last writers.

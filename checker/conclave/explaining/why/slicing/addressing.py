@@ -10,10 +10,10 @@ from contextlib import suppress
 from typing import Any
 
 from conclave.base.errors import ModelMistake
-from conclave.diagnosing.recording.events import Branch, Effect, Site
-from conclave.diagnosing.recording.rewriting import is_authored, stored_names
 from conclave.explaining.node_versions import self_of
 from conclave.explaining.why.slicing.possible_effects import EffectKind, Key, PossibleEffect
+from conclave.hints.recording.events import Branch, Effect, Site
+from conclave.hints.recording.rewriting import is_authored, stored_names
 from conclave.language.data.data_types import UnionType
 from conclave.language.data.types import Plain
 from conclave.language.data.values import View

@@ -4,14 +4,14 @@ from collections.abc import Callable
 from dataclasses import dataclass, field, replace
 
 from conclave.base.errors import ConclaveError
-from conclave.diagnosing.recording.cells import (
+from conclave.explaining.why.slicing.possible_effects import UNKNOWN, EffectKind, PossibleEffect
+from conclave.hints.recording.cells import (
     cell_fields,
     cell_keys,
     cell_name,
     cell_type,
 )
-from conclave.diagnosing.recording.events import Cell, Effect, Restart, Send, Write
-from conclave.explaining.why.slicing.possible_effects import UNKNOWN, EffectKind, PossibleEffect
+from conclave.hints.recording.events import Cell, Effect, Restart, Send, Write
 from conclave.language.data.types import Plain
 from conclave.language.data.values import to_plain
 from conclave.language.model import Model

@@ -14,11 +14,11 @@ from typing import NamedTuple
 
 from conclave.base.deadline import check_deadlines
 from conclave.base.exact import Time
-from conclave.diagnosing.recording.cells import cell_value
-from conclave.diagnosing.recording.events import Cell, Effect, Recording, Send, Value, Write, inputs_of
-from conclave.diagnosing.recording.recorder import Recorder
 from conclave.explaining.time_axis import TimeAxis
 from conclave.explaining.why.arrows import Arrow, arrows_of
+from conclave.hints.recording.cells import cell_value
+from conclave.hints.recording.events import Cell, Effect, Recording, Send, Value, Write, inputs_of
+from conclave.hints.recording.recorder import Recorder
 from conclave.language.classes.marks import mark_value
 from conclave.language.model import Rule, State
 from conclave.language.rules import Pace

@@ -4,10 +4,10 @@ from collections.abc import Sequence
 from itertools import islice
 from operator import itemgetter
 
-from conclave.diagnosing.recording.cells import cell_name, changed_cells, show_cell, with_cell
-from conclave.diagnosing.recording.events import Cell
 from conclave.explaining.why.counterfactual import Counterfactual, Intervention
 from conclave.explaining.why.slicing.wording import own_names
+from conclave.hints.recording.cells import cell_name, changed_cells, show_cell, with_cell
+from conclave.hints.recording.events import Cell
 from conclave.language.model import Model, State
 from conclave.semantics.results.deciding_lines import DecidingFact
 from conclave.semantics.traces.trace_text import join_with_and

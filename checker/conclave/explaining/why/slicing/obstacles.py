@@ -12,19 +12,6 @@ from functools import partial
 from itertools import islice, pairwise
 
 from conclave.base.work import EXAMINED_LINE, spend
-from conclave.diagnosing.recording.cells import cell_name, cell_value, show_cell
-from conclave.diagnosing.recording.events import (
-    Branch,
-    BranchKind,
-    Cell,
-    Effect,
-    Recording,
-    Send,
-    Value,
-    ValueKind,
-    Write,
-    inputs_of,
-)
 from conclave.explaining.node_versions import is_of_other_version, owner_of
 from conclave.explaining.why.arrows import Arrow, MessageOutcome
 from conclave.explaining.why.slicing.addressing import ANY, Addressing
@@ -37,6 +24,19 @@ from conclave.explaining.why.slicing.wording import (
     is_decided_by_parameters,
     is_trivial,
     reads_only_arguments,
+)
+from conclave.hints.recording.cells import cell_name, cell_value, show_cell
+from conclave.hints.recording.events import (
+    Branch,
+    BranchKind,
+    Cell,
+    Effect,
+    Recording,
+    Send,
+    Value,
+    ValueKind,
+    Write,
+    inputs_of,
 )
 from conclave.language.data.types import Plain
 from conclave.language.data.values import to_view

@@ -14,9 +14,9 @@ from types import FunctionType, MethodType, ModuleType
 from typing import Any, NamedTuple
 
 from conclave.base.errors import ModelMistake
-from conclave.diagnosing.recording.events import Branch, Effect, Recording, Site, Write
-from conclave.diagnosing.recording.rewriting import assignments_in, defined_name, is_authored, source_text
 from conclave.explaining.node_versions import own_method, self_of, written_name
+from conclave.hints.recording.events import Branch, Effect, Recording, Site, Write
+from conclave.hints.recording.rewriting import assignments_in, defined_name, is_authored, source_text
 from conclave.language.data.data_types import is_record_class
 from conclave.language.data.domains import Record
 from conclave.language.model import Model, Rule

@@ -2,11 +2,11 @@
 
 import ast
 
-from conclave.diagnosing.recording.events import Branch, BranchKind, Recording
 from conclave.explaining.why.slicing.addressing import ANY, Addressing, may_match
 from conclave.explaining.why.slicing.aims import Aim
 from conclave.explaining.why.slicing.possible_effects import PossibleEffect, innermost
 from conclave.explaining.why.slicing.wording import reads_state
+from conclave.hints.recording.events import Branch, BranchKind, Recording
 
 
 def skipping_branch(addressing: Addressing, aim: Aim, line: PossibleEffect, recording: Recording) -> Branch | None:

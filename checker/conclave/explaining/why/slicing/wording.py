@@ -9,8 +9,11 @@ import re
 import sys
 from collections.abc import Iterable, Iterator
 
-from conclave.diagnosing.recording.cells import cell_name, show_cell, show_part
-from conclave.diagnosing.recording.events import (
+from conclave.explaining.node_versions import release_of
+from conclave.explaining.why.blame import FaultEvents
+from conclave.explaining.why.slicing.history import History, TimerStart, Writer
+from conclave.hints.recording.cells import cell_name, show_cell, show_part
+from conclave.hints.recording.events import (
     Branch,
     BranchKind,
     Cell,
@@ -21,9 +24,6 @@ from conclave.diagnosing.recording.events import (
     count_followed,
     inputs_of,
 )
-from conclave.explaining.node_versions import release_of
-from conclave.explaining.why.blame import FaultEvents
-from conclave.explaining.why.slicing.history import History, TimerStart, Writer
 from conclave.language.classes.bound_rules import Expiry
 from conclave.language.diagnostics.source_positions import is_checker_file, is_environment_file
 from conclave.language.model import Model

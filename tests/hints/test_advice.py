@@ -6,8 +6,8 @@ from typing import Any
 
 import pytest
 
-from tests.diagnosing.hints.flawed_elections import HASTY, STALE, STANDBY, TIES, advice_of, explore
 from tests.editing import edited
+from tests.hints.flawed_elections import HASTY, STALE, STANDBY, TIES, advice_of, explore
 
 pytestmark = [pytest.mark.filterwarnings("ignore:no node leads"), pytest.mark.usefixtures("trials")]
 

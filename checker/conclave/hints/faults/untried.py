@@ -12,7 +12,7 @@ from functools import cached_property
 from conclave.base.commands import command_line
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.extras import extra
-from conclave.diagnosing.faults.faults import (
+from conclave.hints.faults.faults import (
     CLOCK_RATE,
     CLOCK_SKEW,
     STAGGERED_START,
@@ -23,7 +23,7 @@ from conclave.diagnosing.faults.faults import (
     permanent_faults,
     switched_off,
 )
-from conclave.diagnosing.hints.idle_parameters import idle_in_model, idle_parameters
+from conclave.hints.idle_parameters import idle_in_model, idle_parameters
 from conclave.language.faults.clocks import Clocks
 from conclave.language.faults.party_cuts import PARTY_CUTS
 from conclave.language.faults.skew import CLOCK_STEPS, SKEW
@@ -173,7 +173,7 @@ class _Configuration:
     def _clocks(self) -> set[str]:
         if not has_instants(self._model):
             return set()
-        from conclave.diagnosing.faults.clock_reads import clocks_read
+        from conclave.hints.faults.clock_reads import clocks_read
 
         return clocks_read(self._model)
 

@@ -84,8 +84,8 @@ def _stuttering_steps(rules: Sequence[Rule], exploration: Exploration) -> dict[s
 
 def _is_skipped_by_if(model: Model, state: State, step: Step) -> bool:
     """Return whether a step tests a condition, and then writes nothing."""
-    from conclave.diagnosing.recording.events import BranchKind
-    from conclave.diagnosing.recording.recorder import Recorder
+    from conclave.hints.recording.events import BranchKind
+    from conclave.hints.recording.recorder import Recorder
 
     recording = Recorder(model).step(state, step)
     return not recording.effects and any(branch.kind is BranchKind.IF for branch in recording.branches)

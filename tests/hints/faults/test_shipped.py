@@ -3,7 +3,7 @@
 import pytest
 
 from conclave import Election, check
-from conclave.diagnosing.faults.untried import untried_faults
+from conclave.hints.faults.untried import untried_faults
 from conclave.language.faults.survived import survived_faults
 from conclave.loading.find_model import shipped_models
 from conclave.semantics.results.election_properties import unclaimed_properties

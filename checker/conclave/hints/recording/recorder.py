@@ -8,9 +8,9 @@ from typing import Any
 from conclave.base.deadline import check_deadlines
 from conclave.base.errors import Disabled, InternalError, ModelMistake
 from conclave.base.work import RECORDED_STEP, spend
-from conclave.diagnosing.recording.events import Recording, Value, ValueKind
-from conclave.diagnosing.recording.observer import Observer
-from conclave.diagnosing.recording.rewriting import is_authored, observed_code
+from conclave.hints.recording.events import Recording, Value, ValueKind
+from conclave.hints.recording.observer import Observer
+from conclave.hints.recording.rewriting import is_authored, observed_code
 from conclave.language.model import Model, Rule, State
 from conclave.language.steps import Step
 from conclave.language.timeouts.waits import is_wait

@@ -6,7 +6,7 @@ from enum import Enum
 from typing import Any
 
 from conclave.base.errors import ModelFault
-from conclave.diagnosing.recording.events import Access, Cell
+from conclave.hints.recording.events import Access, Cell
 from conclave.language.data.data_types import UnionType
 from conclave.language.data.types import INSTANT, MapType, OptionalType, Plain, RecordType, Type
 from conclave.language.data.values import View, location_of, show, to_view

@@ -14,8 +14,8 @@ from functools import lru_cache
 from types import CodeType, FunctionType
 from typing import Any
 
-from conclave.diagnosing.recording.control_flow import skipped_code
-from conclave.diagnosing.recording.events import BranchKind, Site
+from conclave.hints.recording.control_flow import skipped_code
+from conclave.hints.recording.events import BranchKind, Site
 from conclave.language.diagnostics.source_positions import is_checker_file, is_environment_file
 from conclave.semantics.frontend.source import FunctionSource, source_of
 from conclave.semantics.interpreter.instrumented import insert_hooks, recompile

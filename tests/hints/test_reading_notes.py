@@ -6,7 +6,7 @@ from conclave import Election, Model, check
 from conclave.base.errors import ModelMistake
 from conclave.command.reports.run_page import run_report
 from conclave.command.show import show_run
-from conclave.diagnosing.hints.lints import reading_notes
+from conclave.hints.lints import reading_notes
 from tests.language.own_names import derive
 
 WAIT = "\n    @rule\n    def wait(self):\n        self.level[0] = 1"

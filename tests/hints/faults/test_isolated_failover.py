@@ -24,7 +24,7 @@ from conclave.checking.isolated_failover import isolated_failover
 from conclave.command.as_json import isolated_failover_as_dict
 from conclave.models.client_go import ClientGo
 from conclave.semantics.requests.request import Request
-from tests.diagnosing.faults.renewed_lock import Lock
+from tests.hints.faults.renewed_lock import Lock
 
 BOTH_METHODS = pytest.mark.parametrize("has_zones", [False, True], ids=["ticks", "zones"])
 

@@ -14,7 +14,7 @@ from operator import attrgetter, itemgetter
 from types import MethodType, ModuleType
 from typing import Any, NamedTuple
 
-from conclave.diagnosing.recording.cells import (
+from conclave.hints.recording.cells import (
     cell_name,
     cell_of,
     cell_value,
@@ -25,8 +25,8 @@ from conclave.diagnosing.recording.cells import (
     show_cell,
     show_value,
 )
-from conclave.diagnosing.recording.control_flow import Skips, jumps_out_of
-from conclave.diagnosing.recording.events import (
+from conclave.hints.recording.control_flow import Skips, jumps_out_of
+from conclave.hints.recording.events import (
     Branch,
     BranchKind,
     Cell,
@@ -39,7 +39,7 @@ from conclave.diagnosing.recording.events import (
     ValueKind,
     Write,
 )
-from conclave.diagnosing.recording.rewriting import QUANTIFIERS, assignments_in, callee_name, stored_names
+from conclave.hints.recording.rewriting import QUANTIFIERS, assignments_in, callee_name, stored_names
 from conclave.language.classes.model_state import sent_messages
 from conclave.language.data.read_tracking import locations_read
 from conclave.language.data.values import View, to_view

@@ -7,8 +7,8 @@ from pathlib import Path
 import pytest
 
 from conclave import Actor, Election, Instant, Map, Network, Param, Party, Var, check, invariant, receive, rule, timeout
-from conclave.diagnosing.faults.untried import faults_to_add, untried_faults, untried_in
 from conclave.errors import ModelMistake
+from conclave.hints.faults.untried import faults_to_add, untried_faults, untried_in
 from conclave.loading.find_model import find_model
 
 LEASE = """
