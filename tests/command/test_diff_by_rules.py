@@ -148,6 +148,10 @@ def test_two_settings_fit_on_a_screen(capsys: pytest.CaptureFixture[str]) -> Non
     assert len(lines) <= 30
 
 
+def test_one_version_may_turn_off_a_fault_of_time_that_it_lacks() -> None:
+    assert main(["diff", "chang-roberts", "n=2", "--old", "slow_links=0"]) == EXIT_OK
+
+
 @pytest.mark.parametrize(
     ("words", "message"),
     [

@@ -228,8 +228,8 @@ class ModelVersion:
                 else:
                     values = parse_parameters(self.model, parameters)
                 parsed = parse_parameters(self.model, settings)  # it includes the model's own ``where``
-                written = (setting.partition("=")[0].strip() for setting in settings)
-                return instantiate(self.model, values | {name: parsed[name] for name in written})
+                written = {setting.partition("=")[0].strip() for setting in settings}
+                return instantiate(self.model, values | {name: parsed[name] for name in parsed if name in written})
         except UsageError as mistake:
             raise UsageError(f"{self.name}: {mistake}") from None
 
