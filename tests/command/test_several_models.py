@@ -100,6 +100,15 @@ def test_a_minor_property_that_alone_fails_has_a_column(conclave):
     assert {"uniqueness termination validity", "usurping.py ✓ ✓ ✗"} <= {*rows(output)}
 
 
+def test_no_remark_says_that_a_row_holds_if_it_shows_only_a_violation(conclave):
+    """The hidden property ``no model error`` holds there, for stalls up to some length."""
+    heartbeat = Path(__file__).parents[2] / "benchmarks" / "drafts" / "heartbeat.py"
+    Path("beat.py").write_text(heartbeat.read_text())
+    _, output = conclave("run good/crowning.py beat.py n=2 slow_links=1 --property uniqueness")
+    assert "beat.py ✗" in rows(output) and "◐" not in output
+    assert "covered: no faults (good/crowning.py)" in output
+
+
 def test_models_with_durations_have_their_failover_times(conclave):
     _, output = conclave("run bully-timed lamport-timed n=2 crashes=1 slow_links=0 --property recovery --json")
     _, table = conclave("run bully-timed lamport-timed n=2 crashes=1 slow_links=0 --property recovery")

@@ -46,7 +46,7 @@ def remarks_on_grids(
         if any(cell.mark(name) is None for cell in cells for name in properties):
             yield f"{NOT_CHECKED} for a property: the model does not have it, or does not claim it"
 
-    proved = [cell for cell in cells if _reassures(cell)]
+    proved = [cell for cell in cells if _reassures(cell, properties)]
     yield from grouped(proved, _scope, cells)
     if args.require_proof and (bounded := [cell for cell in cells if cell.bounded_by]):
         yield f"--require-proof: no proof without limits in {plural(len(bounded), 'cell')}"
@@ -62,7 +62,7 @@ def remarks_on_grids(
     for border in filter(None, (grid.at_border() for grid in grids)):
         options = options_to_repeat(args, border.failures[0].property)
         yield f"a counterexample: {command_line('run', border.model, *border.assignments, *options)}"
-    yield from _untried(args, grids)
+    yield from _untried(args, grids, properties)
 
 
 def on_scope(proved: Sequence[Cell], cells: Sequence[Cell], verbose: bool) -> Iterator[str]:
@@ -98,7 +98,7 @@ def _on_times(cells: Sequence[Cell]) -> Iterator[str]:
         yield "if nodes can time out together again and again, it leaves out the failovers in which they do"
 
 
-def _untried(args: argparse.Namespace, grids: Sequence[Grid]) -> Iterator[str]:
+def _untried(args: argparse.Namespace, grids: Sequence[Grid], properties: Sequence[str]) -> Iterator[str]:
     """Name the faults that the cells leave out. Of times that follow the ranges, the last cell has the longest."""
     cells = cells_of(grids)
     texts: dict[str, str] = {}
@@ -106,7 +106,7 @@ def _untried(args: argparse.Namespace, grids: Sequence[Grid]) -> Iterator[str]:
     for grid in grids:
         checked = [cell for cell in grid.cells.values() if cell.run is not None]
         found = {cell.name: untried for cell in checked if (untried := _untried_in(cell))}
-        holding = [found[cell.name] for cell in checked if _reassures(cell) and cell.name in found]
+        holding = [found[cell.name] for cell in checked if _reassures(cell, properties) and cell.name in found]
         by_finding = {untried.finding: untried.text for untried in holding}
         texts |= {name: by_finding[one.finding] for name, one in found.items() if one.finding in by_finding}
         if holding and len(found) == len(checked) and len(grids) == 1:  # otherwise the ranges have the faults
@@ -118,9 +118,9 @@ def _untried(args: argparse.Namespace, grids: Sequence[Grid]) -> Iterator[str]:
         yield f"to check that: {command}"
 
 
-def _reassures(cell: Cell) -> bool:
+def _reassures(cell: Cell, shown: Sequence[str]) -> bool:
     """Return whether the table shows a ✓ or a ◐ of the cell. Beside other models, each property has a mark."""
-    return bool(_proofs(cell)) if cell.heading else cell.outcome is Outcome.HOLDS
+    return any(proof.property in shown for proof in _proofs(cell)) if cell.heading else cell.outcome is Outcome.HOLDS
 
 
 def _untried_in(cell: Cell) -> UntriedFaults | None:
