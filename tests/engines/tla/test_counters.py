@@ -7,7 +7,9 @@ import pytest
 
 from conclave import ANY, FIFO, Counter, Crashes, Map, Model, Network, Optional, Param, Var, receive, rule, when
 from conclave.command.export import checked_export
+from conclave.errors import UsageError
 from tests.engines.tla.tlc import confirmed, needs_tlc
+from tests.semantics.compiler.test_normal_form import Logs
 
 pytestmark = pytest.mark.filterwarnings("ignore::conclave.errors.ConclaveWarning")
 
@@ -78,3 +80,9 @@ def test_a_longer_link_makes_no_longer_module():
     exports = (checked_export(Gossip(n=2, room=room), "model", ["no model error"], None)[1] for room in (2, 4))
     short, long = (re.sub(r"\d+", "", one.text) for one in exports)
     assert short == long
+
+
+def test_a_bag_that_a_crash_would_reorder_is_refused():
+    with pytest.raises(UsageError, match="a crash changes the order of a bag in log"):
+        checked_export(Logs(n=2, crashes=1), "model", ["no model error"], None)
+    assert checked_export(Logs(n=2), "model", ["no model error"], None)[1].text

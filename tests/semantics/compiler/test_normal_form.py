@@ -287,3 +287,24 @@ class LateInTheEnd(Model):
 def test_all_initial_states_begin_with_0() -> None:
     with pytest.raises(ModelMistake, match="the lowest Term is 1 at first"):
         compile_model(LateInTheEnd())
+
+
+class Logs(Crashes):
+    """The terms order a log, and without them its flags order it the other way round."""
+
+    Term = Counter(spread=2)
+    Entry = Record(is_first=bool, term=Term)
+    term = Map(Crashes.Node, Term)
+    log = Map(Crashes.Node, Bag(Entry, most=2))
+
+    @rule(i=Crashes.Node)
+    def append(self, i: int) -> None:
+        when(len(self.log[i]) < 2)
+        self.log[i].add(self.Entry(is_first=len(self.log[i]) == 0, term=self.term[i]))
+        self.term[i] += 1
+
+
+def test_a_bag_stays_sorted_when_its_counters_die() -> None:
+    assert any(one.name == "log" and one.ignores_dead for one in compile_model(Logs(n=2, crashes=1), []).model.counting)
+    problem, _ = difference(Logs(n=2, crashes=1), [], most=300)
+    assert not problem

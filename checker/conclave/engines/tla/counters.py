@@ -11,6 +11,7 @@ from functools import reduce
 from conclave.engines.tla.expressions import Translator
 from conclave.engines.tla.syntax import (
     NONE,
+    Inexpressible,
     Names,
     Term,
     arithmetic,
@@ -115,6 +116,8 @@ class NormalForm:
         if name not in self._dead:
             return self._mapped(typ, value, shift)
         assert isinstance(typ, MapType)
+        if _may_lose_order(typ) and any(one is not self._system.terms.false for one in self._dead[name]):
+            raise Inexpressible(f"a crash changes the order of a bag in {name}, since its counters become 0")
         node = next(self._fresh)
         entry = selected(value, "[", node, "]")
         zeroed = self._mapped(typ.element_type, entry, lambda *_: literal(0))
@@ -134,6 +137,16 @@ class NormalForm:
                 key = next(self._fresh)
                 return _function(key, value, self._mapped(typ.element_type, selected(value, "[", key, "]"), change))
         return joined(typ, [self._mapped(*part, change) for part in parts_of(typ, value)])
+
+
+def _may_lose_order(typ: Type) -> bool:
+    """Return whether a value has a bag whose order depends both on counters and on something else."""
+    if not counters_in(typ) or isinstance(typ, CounterType):
+        return False
+    if isinstance(typ, OptionalType | MapType | BagType | FifoType):
+        is_mixed = isinstance(typ, BagType) and not isinstance(typ.element_type, CounterType)
+        return is_mixed or _may_lose_order(typ.element_type)
+    return any(_may_lose_order(part) for part, _ in parts_of(typ, NONE))
 
 
 def _function(key: Term, old: Term, entry: Term) -> Term:

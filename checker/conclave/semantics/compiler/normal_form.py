@@ -6,6 +6,7 @@ For example, the terms (3, 5, 4) become (0, 2, 1). This is the symbolic counterp
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from functools import partial
+from itertools import combinations
 from typing import NamedTuple
 
 from conclave.base.deadline import check_deadlines
@@ -169,7 +170,7 @@ def _shift_variables(
         for is_dead, value in _per_node(terms, context.load(place), dead.get(variable.name)):
             shifted = change_counters(cells, value, shift)
             if is_dead is not terms.false:
-                zeroed = change_counters(cells, value, lambda *_: terms.int(0))
+                zeroed = change_counters(cells, value, lambda *_: terms.int(0), is_shift=False)
                 shifted = tuple(map(partial(terms.ite, is_dead), zeroed, shifted))
             leaves += shifted
 
@@ -261,8 +262,10 @@ def _parts_of(terms: Terms, value: Value) -> Iterator[tuple[Value, Expr]]:
             yield unpack(terms, value_type.element_type, item), terms.lt(terms.int(k), terms.length(value.leaf))
 
 
-def change_counters(cells: Cells, value: Value, change: Callable[[CounterType, Expr], Expr]) -> tuple[Expr, ...]:
-    """Return the leaves with ``change`` applied to each counter. Bags stay sorted, since the shift is uniform."""
+def change_counters(
+    cells: Cells, value: Value, change: Callable[[CounterType, Expr], Expr], is_shift: bool = True
+) -> tuple[Expr, ...]:
+    """Return the leaves with ``change`` applied to each counter. Only a uniform shift leaves a bag sorted."""
     value_type = value.type
     terms = cells.terms
     if not counters_in(value_type):
@@ -270,11 +273,15 @@ def change_counters(cells: Cells, value: Value, change: Callable[[CounterType, E
     if isinstance(value_type, CounterType):
         return (change(value_type, value.leaf),)
 
-    parts = [(Value(part.type, change_counters(cells, part, change)), has) for part, has in _cached_parts(cells, value)]
+    parts = [
+        (Value(part.type, change_counters(cells, part, change, is_shift)), has)
+        for part, has in _cached_parts(cells, value)
+    ]
     if isinstance(value_type, types.RecordType | types.MapType):
         return tuple(leaf for part, _ in parts for leaf in part.leaves)
     if isinstance(value_type, types.BagType):
-        return tuple(terms.ite(has, terms.add(pack(terms, part), terms.int(1)), terms.int(0)) for part, has in parts)
+        slots = [terms.ite(has, terms.add(pack(terms, part), terms.int(1)), terms.int(0)) for part, has in parts]
+        return tuple(slots) if is_shift or isinstance(value_type.element_type, CounterType) else _sorted(terms, slots)
     if isinstance(value_type, types.FifoType):
         packed = ((pack(terms, part), has_part) for part, has_part in parts)
         return (queue_of(terms, value_type.element_type.bits, value_type.capacity, packed),)
@@ -284,3 +291,11 @@ def change_counters(cells: Cells, value: Value, change: Callable[[CounterType, E
     blank = first_value(terms, value_type)
     leaves = (terms.add(part.leaf, terms.int(1)),) if value_type.is_scalar else (terms.true, *part.leaves)
     return tuple(terms.ite(has_part, x, y) for x, y in zip(leaves, blank.leaves, strict=True))
+
+
+def _sorted(terms: Terms, slots: list[Expr]) -> tuple[Expr, ...]:
+    """Return the slots of a bag in descending order."""
+    for i, k in combinations(range(len(slots)), 2):
+        is_less = terms.lt(slots[i], slots[k])
+        slots[i], slots[k] = terms.ite(is_less, slots[k], slots[i]), terms.ite(is_less, slots[i], slots[k])
+    return tuple(slots)

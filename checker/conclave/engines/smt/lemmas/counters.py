@@ -138,7 +138,7 @@ class AbsoluteCounters:
         updates: dict[int, Expr] = {}
         for is_dead, cells, value in self._entries:
             if is_dead is not terms.false:
-                leaves = change_counters(self._cells, value, partial(raised, is_dead))
+                leaves = change_counters(self._cells, value, partial(raised, is_dead), is_shift=False)
                 updates |= {cell: new for cell, new in zip(cells, leaves, strict=True) if new is not self._read(cell)}
         return self._are_positive(kind, ignores_dead=True), updates
 
