@@ -15,6 +15,7 @@ FOREIGN = {"_replace", "_fields", "_asdict", "_attributes", "_when", "_loop", "_
 """Attributes of named tuples, of syntax trees, and of the objects of asyncio, selectors and importlib.metadata."""
 FOREIGN |= {"_threads"}  # of a ThreadPoolExecutor
 FOREIGN |= {"_bootstrap", "_resolve_name"}  # of importlib
+FOREIGN |= {"_actions"}  # of argparse
 INHERITED = {"systems/programs": {"_tables", "_runtime"}}
 """``Program`` and its model derive from those of actors. A descriptor and a ``lambda m`` read their own attributes."""
 
