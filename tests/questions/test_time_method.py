@@ -46,6 +46,7 @@ def test_zones_may_get_a_copy_in_place_of_the_model(parameters, options, involve
     assert method_on_one_machine(request).involves_zones == involves_zones
 
 
+@pytest.mark.quick
 def test_a_model_without_time_has_no_obstacles():
     assert time_method(Request(ChangRoberts()), "por") == TimeMethod()
 

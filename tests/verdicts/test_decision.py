@@ -54,6 +54,7 @@ def test_a_model_error_is_added_if_its_run_carries_over():
     assert after(PROOF, RelatedAnswer(error, Carries.PROOFS)) == (PROOF,)
 
 
+@pytest.mark.quick
 def test_a_proof_of_another_property_proves_nothing():
     other = replace(PROOF, property="q")
     assert after(OPEN, RelatedAnswer(other, Carries.PROOFS)) == (OPEN,)

@@ -23,6 +23,7 @@ def test_short_tests_come_before_any_name_is_computed(condition, text):
     assert layout(short_circuited(condition, Names([])), 0).replace(layout(LONG, 0), "LONG") == text
 
 
+@pytest.mark.quick
 def test_no_definition_gets_the_name_of_a_temporary():
     names = Names([])
     temporary = next(names.temporaries())
