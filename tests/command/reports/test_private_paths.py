@@ -32,7 +32,7 @@ def with_packed_parts(text):
         yield from with_packed_parts(zlib.decompress(base64.b64decode(packed)).decode())
 
 
-@pytest.mark.parametrize("folder", ["secret", "secret & müller's"])
+@pytest.mark.parametrize("folder", ["secret", "secret & müller's", 'a "secret"'])
 @pytest.mark.parametrize(
     "words", ["run {}.py --report", "explore {}.py --output", "check {}.toml --report", "explore bully n=2 --output"]
 )

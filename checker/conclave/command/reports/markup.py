@@ -141,7 +141,7 @@ def without_absolute_paths(text: str) -> str:
 
     # A path may contain spaces, so its beginning is unknown: try each slash, and ask whether such a file exists.
     for suffix in _FILE_SUFFIX.finditer(text):
-        delimiters = (text.rfind(delimiter, consumed, suffix.start()) for delimiter in '"<\n')
+        delimiters = (text.rfind(delimiter, consumed, suffix.start()) for delimiter in "<\n")
         first = max(consumed, suffix.start() - _MAX_PATH_LENGTH, *delimiters)
         for slash in _PATH_START.finditer(text, first, suffix.start()):
             short = shorten(text[slash.start() : suffix.end()])
@@ -155,10 +155,11 @@ def without_absolute_paths(text: str) -> str:
 
 def _shorten(escaped: str) -> str | None:
     """Return the tail of a path with its escaping intact, or None if no such file exists."""
-    # The path may be escaped for HTML, for JSON, or for both.
+    # The path may be escaped for HTML, for JSON, for a shell, or for several of them.
     decodings = [escaped, html.unescape(escaped)]
     with suppress(ValueError):
         decodings += [json.loads(f'"{text}"') for text in decodings]
+    decodings += [text.replace("""'"'"'""", "'") for text in decodings]
     path = next((Path(text) for text in decodings if os.path.isfile(text)), None)
     if path is None:
         return None
