@@ -71,7 +71,7 @@ def test_a_crash_without_effect_is_noted(capsys, model, engine, notes):
 
 @pytest.mark.parametrize(
     ("options", "phrase"),
-    [({}, "slip at most 2 times"), ({"slips": 0}, "no slip (slips=0)")],
+    [({}, 'the fault "slip" at most 2 times'), ({"slips": 0}, "no slip (slips=0)")],
 )
 def test_the_limit_of_a_fault_is_covered(capsys, options, phrase):
     run = check(Slipping, n=2, properties="uniqueness", **options)
