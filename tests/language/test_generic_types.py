@@ -37,7 +37,7 @@ def test_the_type_has_the_values_of_its_parts(spec: Any, size: int) -> None:
     assert M().variables["x"].size == size
 
 
-@pytest.mark.parametrize(("spec", "shown"), [(Name, "str"), (Box, "T"), (Shelf[Vote], "Shelf[Vote]")])
+@pytest.mark.parametrize(("spec", "shown"), [(Name, "str"), (Box, "Box.item: T"), (Shelf[Vote], "Shelf[Vote]")])
 def test_a_refusal_shows_no_module(spec: Any, shown: str) -> None:
     with pytest.raises(ModelMistake) as refusal:
         Var(spec)
