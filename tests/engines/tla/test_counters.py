@@ -9,7 +9,7 @@ from conclave import ANY, FIFO, Counter, Crashes, Map, Model, Network, Optional,
 from conclave.command.export import checked_export
 from conclave.errors import UsageError
 from tests.engines.tla.tlc import confirmed, needs_tlc
-from tests.semantics.compiler.test_normal_form import Logs
+from tests.semantics.compiler.counter_bags import Logs
 
 pytestmark = pytest.mark.filterwarnings("ignore::conclave.errors.ConclaveWarning")
 

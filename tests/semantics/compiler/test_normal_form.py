@@ -46,6 +46,7 @@ from tests.generation.examples import choices, map_examples
 from tests.random_cases import cases
 from tests.random_models import random_models
 from tests.semantics.compiler.comparing import difference
+from tests.semantics.compiler.counter_bags import Logs
 
 pytestmark = pytest.mark.soundness
 
@@ -287,21 +288,6 @@ class LateInTheEnd(Model):
 def test_all_initial_states_begin_with_0() -> None:
     with pytest.raises(ModelMistake, match="the lowest Term is 1 at first"):
         compile_model(LateInTheEnd())
-
-
-class Logs(Crashes):
-    """The terms order a log, and without them its flags order it the other way round."""
-
-    Term = Counter(spread=2)
-    Entry = Record(is_first=bool, term=Term)
-    term = Map(Crashes.Node, Term)
-    log = Map(Crashes.Node, Bag(Entry, most=2))
-
-    @rule(i=Crashes.Node)
-    def append(self, i: int) -> None:
-        when(len(self.log[i]) < 2)
-        self.log[i].add(self.Entry(is_first=len(self.log[i]) == 0, term=self.term[i]))
-        self.term[i] += 1
 
 
 def test_a_bag_stays_sorted_when_its_counters_die() -> None:
