@@ -6,7 +6,7 @@ cross-checks discover them through ``engines()``.
 
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Iterable, Mapping
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field
 from functools import cache
 from importlib import import_module
 from importlib.util import find_spec
@@ -18,7 +18,7 @@ from conclave.language.model import Model
 from conclave.language.parameter_text import shown_parameters
 from conclave.semantics.requests.request import Option, Request
 from conclave.semantics.results.engine_names import EXPLORER
-from conclave.semantics.results.notes import TimeNote, time_note
+from conclave.semantics.results.notes import time_note
 from conclave.semantics.results.verdict import Run, Verdict
 from conclave.workers.log import logged_search
 
@@ -87,12 +87,6 @@ def timed_run(request: Request, model: Model, verdicts: Iterable[Verdict], notes
     """Return the result of an engine that has no statistics, so that a note gives its time."""
     notes = (*notes, time_note(request.deadline.elapsed))
     return Run(model, request.name, shown_parameters(request.model), tuple(verdicts), notes=notes, **more)
-
-
-def with_total_time(result: Run, seconds: float) -> Run:
-    """Return a result that states this time, in its statistics or in the note that stands in for them."""
-    notes = tuple(time_note(seconds, *note.work) if isinstance(note, TimeNote) else note for note in result.notes)
-    return replace(result, notes=notes, figures=result.figures and replace(result.figures, total=seconds))
 
 
 @cache

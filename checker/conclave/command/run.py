@@ -26,7 +26,7 @@ from conclave.base.errors import UsageError
 from conclave.base.extras import extra
 from conclave.base.outputs import FileKind
 from conclave.base.stopwatch import activity, recording_activities
-from conclave.checking.engine import engines, has_bdd_library, with_total_time
+from conclave.checking.engine import engines, has_bdd_library
 from conclave.checking.run_engine import run_engine
 from conclave.command.choose_variables import add_variable_options, check_attributes, parse_choice, with_choice
 from conclave.command.common import (
@@ -64,7 +64,7 @@ from conclave.semantics.requests.property_selection import select_properties
 from conclave.semantics.requests.request import Option, Request
 from conclave.semantics.results.election_properties import STABILITY
 from conclave.semantics.results.engine_names import AUTO, BDD, EVERY_N, EXPLORER, POR
-from conclave.semantics.results.notes import DetailNote
+from conclave.semantics.results.notes import DetailNote, TimeNote, time_note
 from conclave.semantics.results.verdict import UNIQUENESS, Outcome, Run, Verdict
 from conclave.semantics.traces.trace import Trace
 from conclave.semantics.traces.trace_text import join_with_or
@@ -317,7 +317,7 @@ def _check_and_print(
 
     with display.showing_marks(result):
         result = _with_extras(args, request, display, result)
-    result = with_total_time(with_choice(result, choice), time.perf_counter() - args.started)
+    result = _with_total_time(with_choice(result, choice), time.perf_counter() - args.started)
 
     on_result(result)
     limits.is_interrupted |= result.interrupted
@@ -615,3 +615,9 @@ def _print_result(
             print(labeled("failed", "nothing puts uniqueness to the test"))
         if shown.bounded and args.require_proof:
             print(labeled("failed", f"--require-proof: no proof without limits for {', '.join(shown.bounded)}"))
+
+
+def _with_total_time(result: Run, seconds: float) -> Run:
+    """Return a result that states this time, in its statistics or in the note that stands in for them."""
+    notes = tuple(time_note(seconds, *note.work) if isinstance(note, TimeNote) else note for note in result.notes)
+    return replace(result, notes=notes, figures=result.figures and replace(result.figures, total=seconds))
