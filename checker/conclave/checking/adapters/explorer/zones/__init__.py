@@ -7,5 +7,5 @@ those of runs, with the tests of ``horizon.py``. ``outages.py`` finds the time w
 ``proof_budget.py`` limits the work on the proofs of reductions.
 ``resuming.py`` saves both searches in a checkpoint.
 ``stages.py`` searches only the runs that have few races.
-``ahead.py`` lets a second core help. ``semantics/requests/questions.py`` says when zones are used.
+``ahead.py`` lets a second core help. ``questions/time_method.py`` says when zones are used.
 """
