@@ -37,7 +37,7 @@ def right(mistake: Any) -> type[Model]:
 
 
 def test_the_manual_counts_the_mistakes() -> None:
-    assert f"ships {len(shipped_mistakes())} faulty variants" in PAGE
+    assert f"names {len(shipped_mistakes())} faulty variants" in PAGE
 
 
 @pytest.mark.parametrize("name", [large(name) if name in LARGEST else name for name in shipped_mistakes()])
