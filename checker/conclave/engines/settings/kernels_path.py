@@ -56,6 +56,7 @@ def zone_before(search: OpenSearch, transition: Transition, wanted: Ints, later:
     found = 0
     zone = OpenZone(transition.source.newest)
     while int(zone) != 0:
+        search.work += size
         if int(zone) < later and not has_gap(table.values, bounds_of(zone), wanted, size):
             for k in range(size * size):
                 search.scratch[k] = tighter_bound(table, wanted[k], bounds_of(zone)[k], ZERO)

@@ -15,6 +15,7 @@ import numpy as np
 
 from conclave.base.deadline import check_deadlines
 from conclave.base.exact import as_fraction
+from conclave.base.work import CYCLE_CONSTRAINT, OPEN_BOUND, spend
 from conclave.engines.liveness.graph.csr import Int64Array
 from conclave.engines.settings import kernels_path
 from conclave.engines.settings.machine_code import settings_kernels
@@ -120,6 +121,7 @@ class TimeConstraints:
         causes = np.full(self.length, -1)
         visitors = np.empty_like(causes)
         while postpone(self.rows.ravel(), count, numbers, times, causes):
+            spend(OPEN_BOUND, count)
             check_deadlines()
             start = kernels.time_on_cycle(self.rows, causes, self.length, visitors)
             if start >= 0:
@@ -132,6 +134,7 @@ class TimeConstraints:
         while not cycle or time != start:
             time, _, bound = self.rows[causes[time]].tolist()
             cycle.append(self.bounds[bound])
+        spend(CYCLE_CONSTRAINT, len(cycle))
         return cycle
 
 

@@ -254,7 +254,9 @@ class ZoneOracle:
         wanted = np.empty(MAX_CLOCKS**2, np.int32)
         zone = self._search.free
         while True:
+            before = self._search.work
             zone = self._kernels.zone_before(self._search, backward[-1], wanted, zone)
+            spend(OPEN_BOUND, self._search.work - before)
             self._check_limits()
             if not zone:
                 return None
