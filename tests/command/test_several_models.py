@@ -147,3 +147,10 @@ def test_chance_keeps_the_other_rows_if_one_is_too_large(conclave):
     status, output = conclave("chance randomized n=2..5:3 --memory 16M")
     assert status == 1 and {"n=2 1 2 4", "n=5 ? ? ?"} <= {*rows(output)}
     assert "out of memory" in output
+
+
+def test_chance_does_not_blame_its_time_limit_for_an_error_of_the_model(conclave):
+    Path("faulty.py").write_text(edited(CROWNING, "self.leads[i] = True", "self.leads[i] = 1 // (self.n - 2) > 0"))
+    status, output = conclave("chance faulty.py n=2..3")
+    assert status == 1 and "n=2 ?" in rows(output)[3]
+    assert "--seconds" not in output and "conclave chance faulty.py n=2" in output

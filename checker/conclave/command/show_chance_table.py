@@ -57,7 +57,10 @@ def _remarks(args: argparse.Namespace, grids: Sequence[Grid]) -> Iterator[str]:
     if shown is not None:
         options = ["--until", args.until] if args.until else []
         command = command_line("chance", shown.model, *shown.assignments, *options)
-        yield f"each row has at most {args.seconds:g} s (--seconds); one in full, without that limit: {command}"
+        if shown.failures:
+            yield f"the run to that error: {command}"
+        else:
+            yield f"each row has at most {args.seconds:g} s (--seconds); one in full, without that limit: {command}"
 
 
 def _obstacle(cell: Cell) -> str:
