@@ -94,7 +94,8 @@ def print_random_runs(seconds: float = _SECONDS) -> None:
         raise Failed(f"the random runs ended with status {runs.exitcode}")
 
     print(page.head("library and parameters", "time", "events a second", "peak memory"))
-    rate = page.count(round(round(events.value / elapsed, -2)))
+    total = events.get_obj().value  # a worker that was killed at the time limit may hold the lock forever
+    rate = page.count(round(round(total / elapsed, -2)))
     print(page.row(f"`hashicorp {_RESTART} latency=30`", page.seconds(elapsed), rate, page.megabytes(peak)))
 
 
