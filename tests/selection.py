@@ -56,7 +56,7 @@ NEVER_SAMPLED = (
 )
 """What ``--sample`` leaves whole. The entries are like those of ``DEFAULT``."""
 
-_STRIDE = 5
+_STRIDE = 9
 """An even stride would meet only one value of a Boolean parameter."""
 
 _LEFT_OUT = pytest.StashKey[tuple[int, int]]()
@@ -65,12 +65,12 @@ _LEFT_OUT = pytest.StashKey[tuple[int, int]]()
 
 def pytest_addoption(parser: pytest.Parser) -> None:
     parser.addoption("--middle", action="store_true", help="run all folders; with -m middle, without the default tests")
-    parser.addoption("--sample", action="store_true", help="like --middle, with every fifth middle test of each file")
+    parser.addoption("--sample", action="store_true", help="like --middle, with every ninth middle test of each file")
     parser.addoption(
         "--sample-offset",
         type=int,
         choices=range(_STRIDE),
-        help="like --sample, with this fifth instead of the commit's",
+        help="like --sample, with this ninth instead of the commit's",
     )
     parser.addoption("--full", action="store_true", help="run all folders, all random cases and the longest tests")
 

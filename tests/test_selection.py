@@ -126,11 +126,11 @@ def test_all_cheap_cases_of_soundness_run_by_default(project: Path) -> None:
     assert passed_in(run(project, "")) == "agijo"
 
 
-def test_five_samples_share_the_middle_cases_and_each_has_all_laws(project: Path) -> None:
-    others = edited(edited(OTHERS, '"gh"', '"123456789"'), 'middle("y")', '*map(middle, "yz")')
+def test_nine_samples_share_the_middle_cases_and_each_has_all_laws(project: Path) -> None:
+    others = edited(edited(OTHERS, '"gh"', '"0123456789"'), 'middle("y")', '*map(middle, "yz")')
     (project / "tests" / "test_others.py").write_text(others)
-    samples = [passed_in(run(project, f"--sample-offset={offset} -m middle")) for offset in range(5)]
-    assert samples == ["16bcdz", "27bcd", "38bcd", "49bcd", "5bcdy"]
+    samples = [passed_in(run(project, f"--sample-offset={offset} -m middle")) for offset in range(9)]
+    assert samples == ["09bcd", "1bcdy", "2bcdz", "3bcd", "4bcd", "5bcd", "6bcd", "7bcd", "8bcd"]
 
 
 def test_the_printed_option_repeats_a_sample_of_workers_without_git(project: Path) -> None:
@@ -149,7 +149,7 @@ def test_the_commit_chooses_the_sample_in_a_shallow_clone(project: Path) -> None
     git("add", ".")
     git("commit", "--message=First")
     for offset in (2, 3):
-        while int(git("rev-parse", "HEAD"), 16) % 5 != offset:
+        while int(git("rev-parse", "HEAD"), 16) % 9 != offset:
             git("commit", "--allow-empty", "--message=Next")
         clone = project / f"clone_{offset}"
         git("clone", "--depth=1", project.as_uri(), str(clone))
