@@ -35,7 +35,7 @@ TABLES = {
             *(f"{name}-tolerant n=5" for name in ("ring", "chang-roberts", "randomized")),
         )
     ],
-    "races": [f"{TIMED}/prevote.py n=5 latency=0.05 slow_links=0 {A_CRASH_AND_A_MINUTE}"],
+    "races": [f"{TIMED}/prevote.py n=5 latency=0.05 slow_links=0 --races 9 {A_CRASH_AND_A_MINUTE}"],
     "threads": [
         f"raft-timed n=5 latency=5 crashes=1 slow_links=0 {EXPLORER_ONLY} --no-symmetry --exhaustive --seconds 20 "
         f"--threads {threads}"
@@ -180,7 +180,7 @@ def _verdict(report: Report) -> str:
 
 _OF_REDUCTIONS = {"states": _states, "unknown properties": _unknown_properties}
 _COLUMNS = {
-    "five-nodes": {"states": _states, "verdicts": _main_verdicts, "races": _races},
+    "five-nodes": {"states": _states, "verdicts": _main_verdicts},
     "races": {"verdicts": _main_verdicts, "races": _races},
     "threads": {"zones per second": _states_per_second},
     "engines": _OF_REDUCTIONS,

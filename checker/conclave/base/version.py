@@ -2,7 +2,7 @@
 
 import re
 
-VERSION = "0.17.0.dev0"
+VERSION = "0.17.0"
 
 
 def is_version(value: object) -> bool:
